@@ -68,6 +68,7 @@ internal static class Samples
         SessionProtocol.GetNodeAlarms => new SessionProtocol.NodeAlarms([]),
         SessionProtocol.GetNodeHosts => new SessionProtocol.NodeHosts(
             4, [new(FakeGateway.Host, new("0.4.0", 4, 5), HostReadiness.Ready), new(Other, HostRelease.Implied, HostReadiness.Ready)]),
+        SessionProtocol.GetNodeRelays => new SessionProtocol.NodeRelays(null, []),
         SessionProtocol.GetNodeLoss => new SessionProtocol.NodeLoss(null),
         SessionProtocol.GetNodeStore => new SessionProtocol.NodeStore("", null, SaveLevel.Memory),
         SessionProtocol.GetTakeovers => new SessionProtocol.Takeovers(

@@ -258,6 +258,8 @@ public sealed class StatusListShowTests
                   }
                 }
               ],
+              "relay": null,
+              "relays": [],
               "sessions": [
                 {
                   "session": "00000001000000000000000000000000",

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Checkpoint.Actors.Configuration;
@@ -67,9 +69,18 @@ public sealed partial class NameTests
     public void Source_names(string release)
     {
         var sources = Repository.Files.Where(file => Path.GetExtension(file) is ".cs" or ".c" && !file.Contains("Tests/", StringComparison.OrdinalIgnoreCase));
+        var literals = sources.SelectMany(file =>
+            Literal().Matches(Repository.Read(file)).Select(name => $"{ProgramOf(file)} {name.Groups[1]}"));
 
-        Release.AssertKept(release, "source-names.txt", sources.SelectMany(file => Literal().Matches(Repository.Read(file)).Select(name => $"{ProgramOf(file)} {name.Groups[1]}")));
+        Release.AssertKept(release, "source-names.txt", literals.Concat(GeneratedJsonFields()));
     }
+
+    /// <summary>The generator of System.Text.Json keeps each name that it writes in a field of its context.</summary>
+    private static IEnumerable<string> GeneratedJsonFields() => typeof(CommandTree).Assembly.GetTypes()
+        .Where(type => type.IsSubclassOf(typeof(JsonSerializerContext)))
+        .SelectMany(context => context.GetFields(BindingFlags.NonPublic | BindingFlags.Static))
+        .Where(field => field.FieldType == typeof(JsonEncodedText))
+        .Select(field => $"Checkpoint.Cli {field.GetValue(null)}");
 
     private static string ProgramOf(string file) => file.Split('/').First(part => part is not ("src" or "tools"));
 

@@ -22,8 +22,8 @@ public static class ShowCommand
     {
         await using var link = await invocation.ConnectAsync(cancel);
         var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
-        var (sections, types) = withSections ? await SectionsAsync(link, name, cancel) : (null, new());
         var store = await link.AskAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(name), cancel);
+        var (sections, types) = withSections ? await SectionsAsync(link, name, cancel) : (null, new());
         var view = new DetailView(detail, sections) { Level = store.Figures is null ? null : store.Level, Types = types };
         if (invocation.Json)
             JsonOutput.Document(invocation.Terminal, view.ToJson(), ViewShapes.Default.DetailJson);
