@@ -55,7 +55,7 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
                 await GiveUpAsync(checkpoint).ConfigureAwait(false); // Also what a create made that nobody waited for any more.
             }
         }
-        catch (CheckpointException e) when (ActiveNames.IsWorthWaiting(e.Status) || IsGone(e))
+        catch (CheckpointException e) when (e.Status.IsOutageOrShortage() || IsGone(e))
         {
             return null;
         }
@@ -169,7 +169,7 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
         {
             var call = Calls.Make(new SessionProtocol.Change(checkpoint.Id, new ContentOp.DeleteEphemeral(default, [section])), GiveUpTimeout);
             var answer = await Calls.RunAsync(call, CancellationToken.None).ConfigureAwait(false);
-            _mayOwn = answer.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable;
+            _mayOwn = answer.Status.IsOutage();
             if (_mayOwn)
                 await Task.Delay(Pause, Calls.Clock).ConfigureAwait(false);
         }

@@ -27,7 +27,7 @@ public static class MembershipClient
         while (true)
         {
             var answer = await calls.RunAsync(calls.Make(new SessionProtocol.GetMembers(last.View), 2 * SessionProtocol.GetMembers.WaitMax), cancel).ConfigureAwait(false);
-            if (answer.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable)
+            if (answer.Status.IsOutage())
             {
                 await Task.Delay(Pause, calls.Clock, cancel).ConfigureAwait(false);
                 continue;

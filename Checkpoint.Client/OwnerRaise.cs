@@ -15,9 +15,6 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
 
     public static TimeProvider ClockOf(ICheckpointClient client) => (client as CheckpointClient)?.Options.Clock ?? TimeProvider.System;
 
-    public static bool IsTransient(AisStatus status) =>
-        status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable or AisStatus.NoMemory or AisStatus.NoResources;
-
     /// <summary>Ends after the first attempt.</summary>
     public async ValueTask StartAsync(CancellationToken cancel)
     {
@@ -56,7 +53,8 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
         }
         catch (CheckpointException refused)
         {
-            var mayPass = IsTransient(refused.Status) || refused.Status == AisStatus.NotSupported;
+            // A host of 0.9 answers NOT_SUPPORTED until 'checkpoint upgrade' has raised the protocol of its cluster.
+            var mayPass = refused.Status.IsOutageOrShortage() || refused.Status == AisStatus.NotSupported;
             if (refused.Status != _lastWarned)
                 WarnOf(refused, mayPass);
             _lastWarned = refused.Status;

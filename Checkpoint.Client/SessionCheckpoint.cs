@@ -237,7 +237,7 @@ internal sealed class SessionCheckpoint : ICheckpoint
         for (var deadline = close.Deadline; ; close = _client.Calls.Make(new SessionProtocol.Close(_id)))
         {
             var answer = await _client.Calls.RunAsync(close, CancellationToken.None).ConfigureAwait(false);
-            if (answer.Status is not (AisStatus.TryAgain or AisStatus.Timeout) || close.Deadline > deadline + AisTime.NanosecondsPerSecond)
+            if (!answer.Status.IsTransient() || close.Deadline > deadline + AisTime.NanosecondsPerSecond)
                 return;
             await Task.Delay(CloseRetryPause, clock).ConfigureAwait(false);
         }

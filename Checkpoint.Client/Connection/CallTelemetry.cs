@@ -61,8 +61,7 @@ internal static class CallTelemetry
         Duration.Record(time.TotalSeconds, new(KindTag, kind), new(StatusTag, status.ToString()));
 
     /// <summary>Not what the caller did wrong, or asked whether it is there.</summary>
-    private static bool IsOfHosts(AisStatus status) =>
-        status is AisStatus.Timeout or AisStatus.TryAgain or AisStatus.Unavailable or AisStatus.NoMemory or AisStatus.NoResources or AisStatus.Library;
+    private static bool IsOfHosts(AisStatus status) => status.IsOutageOrShortage() || status == AisStatus.Library;
 
     /// <summary>The protocol's word for it: <c>Open</c>, <c>Read</c>, <c>Overwrite</c>.</summary>
     private static string KindOf(SessionProtocol.Command command) => command switch

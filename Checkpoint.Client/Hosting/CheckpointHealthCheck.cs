@@ -56,8 +56,7 @@ internal sealed class CheckpointHealthCheck(CheckpointClient client) : IHealthCh
         {
             { Body: SessionProtocol.NodeStatus { Serving: false } } =>
                 $"{present.HostName} does not serve: it reaches no majority of the hosts, or waits for their stores",
-            { Status: AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable } silence =>
-                $"{present.HostName} does not answer: {silence.Reason}",
+            var silence when silence.Status.IsOutage() => $"{present.HostName} does not answer: {silence.Reason}",
             _ => null,
         };
     }

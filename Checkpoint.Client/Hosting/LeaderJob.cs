@@ -62,7 +62,7 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
             {
                 return;
             }
-            catch (CheckpointException outage) when (outage.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable or AisStatus.BadHandle)
+            catch (CheckpointException outage) when (outage.Status.IsOutageOrLostHandle())
             {
                 Interrupted(name, outage.Message);
             }

@@ -38,7 +38,7 @@ internal sealed class OwnerStart(ICheckpointClient? client, CheckpointName name,
                 await open(stop).ConfigureAwait(false);
                 return;
             }
-            catch (CheckpointException outage) when (OwnerRaise.IsTransient(outage.Status))
+            catch (CheckpointException outage) when (outage.Status.IsOutageOrShortage())
             {
                 await Task.Delay(OwnerRaise.RetryInterval, OwnerRaise.ClockOf(connected), stop).ConfigureAwait(false);
             }

@@ -37,8 +37,6 @@ internal sealed class MirrorReporter(MirrorFollower follower, HostFinder hosts, 
     private void Report(CancellationToken stop)
     {
         using var session = hosts.OpenAny();
-        if (session.Call(new GetNodeHosts()) is NodeHosts { Protocol: < ProtocolFor.Mirrors })
-            throw new CheckpointException(AisStatus.NotSupported, "the cluster waits for 'checkpoint upgrade'");
         var opened = (Opened)session.Call(new Open(MirrorReport.Checkpoint, OpenFlags.Create | OpenFlags.Write, MirrorReport.Attributes))!;
         for (var count = 0; count < ReportsPerSession && !stop.IsCancellationRequested; count++)
         {

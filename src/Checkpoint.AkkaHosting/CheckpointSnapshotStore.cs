@@ -231,7 +231,7 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
                 _outage = null;
                 return;
             }
-            catch (CheckpointException outage) when (outage.Status is AisStatus.Timeout or AisStatus.TryAgain or AisStatus.Unavailable)
+            catch (CheckpointException outage) when (outage.Status.IsOutage())
             {
                 _outage = outage;
                 _system.Log.Info("Repeating a snapshot operation of {0}: {1}", persistenceId, outage.Reason);

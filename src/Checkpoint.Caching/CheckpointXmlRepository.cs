@@ -84,7 +84,7 @@ internal sealed class CheckpointXmlRepository(SharedCheckpoint shared, CacheLog 
             catch (CheckpointException e)
             {
                 log.NotFollowed(e);
-                if (e.Status is not (AisStatus.BadHandle or AisStatus.TryAgain or AisStatus.Timeout))
+                if (!e.Status.IsTransient() && e.Status != AisStatus.BadHandle)
                     await Task.Delay(Pause, TimeProvider.System, _stop.Token).ConfigureAwait(false);
             }
         }

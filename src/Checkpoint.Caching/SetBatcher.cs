@@ -38,9 +38,6 @@ internal sealed class SetBatcher
         }
     }
 
-    private static bool IsOutage(CheckpointException failure) =>
-        failure.Status is AisStatus.Timeout or AisStatus.TryAgain or AisStatus.Unavailable;
-
     private async ValueTask SetSmallAsync(
         ICheckpoint checkpoint, SectionId id, byte[] content, SectionExpiration expiration, CancellationToken cancel)
     {
@@ -55,7 +52,7 @@ internal sealed class SetBatcher
         {
             await batch.Done.Task.WaitAsync(cancel).ConfigureAwait(false);
         }
-        catch (CheckpointException refused) when (!IsOutage(refused))
+        catch (CheckpointException refused) when (!refused.Status.IsOutage())
         {
             // Nothing was applied, and the cause may be another entry of the batch. Host protocol 4 refuses all transactions.
             if (refused.Status == AisStatus.NotSupported)
@@ -120,7 +117,7 @@ internal sealed class SetBatcher
         {
             await update().ConfigureAwait(false);
         }
-        catch (CheckpointException outage) when (IsOutage(outage))
+        catch (CheckpointException outage) when (outage.Status.IsOutage())
         {
             // The waiting callers decide whether to retry. Otherwise their own timeout would follow this one.
             lock (_gate)

@@ -47,9 +47,7 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
     private Task PauseAsync(CancellationToken cancel) => BlockingCalls.Wait(Task.Delay(Pause, BlockingCalls.AreOn ? ClientClock.For(clock) : clock, cancel));
 
     /// <summary>The handle is gone with the checkpoint, unless the client itself has ended.</summary>
-    private bool MayPass(CheckpointException e) =>
-        e.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable
-        || (e.Status == AisStatus.BadHandle && !IsClosed);
+    private bool MayPass(CheckpointException e) => e.Status.IsOutage() || (e.Status == AisStatus.BadHandle && !IsClosed);
 
     /// <summary>One open for all who wait for it, so none of them can cancel it.</summary>
     public Task<ICheckpoint> Open()

@@ -53,7 +53,7 @@ internal sealed class ClosingTable
     {
         if (!_asked.Remove(reply.Number, out var closing))
             return false;
-        if (reply.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable)
+        if (reply.Status.IsOutage())
             _later.Add(closing with { At = now.After(10 * Backoff.After(closing.Attempts)), Attempts = closing.Attempts + 1 });
         return true;
     }

@@ -55,7 +55,7 @@ internal sealed class OwnedSections
             return false;
         if (reply.Status == AisStatus.Ok)
             _waiting[incarnation] = default; // One update deletes so many; there may be more.
-        else if (reply.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable)
+        else if (reply.Status.IsOutage())
             _waiting[incarnation] = (now.After(Backoff.After(_waiting[incarnation].Attempts)), _waiting[incarnation].Attempts);
         else
             _waiting.Remove(incarnation); // None is left, or the checkpoint or its content is gone.

@@ -20,7 +20,7 @@ internal sealed partial class ConnectionState
             OnAnswerToCall(call, answer, effects);
         else if (pending.Handle is { } handle && handle.OwnRequest == answer.Id && handle.Phase != HandlePhase.Gone)
             OnAnswerToOwn(handle, pending.Command, answer, now, effects);
-        else if (pending is { Call: null, Handle: null } && answer.Status is AisStatus.TryAgain or AisStatus.Timeout)
+        else if (pending is { Call: null, Handle: null } && answer.Status.IsTransient())
             _toGiveBackAgain.Enqueue(pending.Command); // Nobody else knows of it: it would stay open for as long as the session lasts.
         else
             GiveBack(answer, now, effects);
@@ -83,7 +83,7 @@ internal sealed partial class ConnectionState
                 _handles.Settle(handle);
                 TellMissed(handle, answer.Body as SessionProtocol.Tracked, effects);
                 break;
-            case AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable or AisStatus.NoResources or AisStatus.NoMemory or AisStatus.Busy:
+            case var status when status.IsOutageOrShortage() || status == AisStatus.Busy:
                 break;
             case AisStatus.NotExist when command is SessionProtocol.Track:
                 EndTracking(handle, AisStatus.BadHandle, "the checkpoint is gone: nothing will follow", effects);

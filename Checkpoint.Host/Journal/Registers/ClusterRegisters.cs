@@ -77,7 +77,7 @@ public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeP
                 asked = to.Ask<IReply>(command(++_number, deadline), 2 * RequestTimeout);
             var answer = await asked.ConfigureAwait(false);
             hadTimeout |= answer.Status == AisStatus.Timeout;
-            if (answer.Status is not (AisStatus.TryAgain or AisStatus.Timeout) || clock.GetTimestamp() >= deadline)
+            if (!answer.Status.IsTransient() || clock.GetTimestamp() >= deadline)
                 return (answer, hadTimeout);
             await Task.Delay(Pause, clock).ConfigureAwait(false);
         }

@@ -128,9 +128,6 @@ internal sealed class CheckpointLease : Lease
     private static bool IsOfShard(LeaseSettings settings, ActorSystem system) =>
         settings.LeaseName.StartsWith($"{system.Name}-shard-", StringComparison.Ordinal);
 
-    private static bool IsTransient(CheckpointException failure) =>
-        failure.Status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable or AisStatus.BadHandle;
-
     /// <summary>
     /// Akka starts a shard on its next node before the former node has released its lease. After a refusal, the shard would wait for its
     /// whole <c>lease-retry-interval</c>.
@@ -172,7 +169,7 @@ internal sealed class CheckpointLease : Lease
         {
             return await _operations.RunAsync(reserve, cancel).ConfigureAwait(false);
         }
-        catch (CheckpointException failure) when (IsTransient(failure))
+        catch (CheckpointException failure) when (failure.Status.IsOutageOrLostHandle())
         {
             await _keeper.PauseAfterAsync(failure, clock, cancel).ConfigureAwait(false);
             return AttemptOutcome.Undecided;

@@ -23,7 +23,7 @@ internal static class ActiveCheckpoint
             {
                 checkpoint = null; // It was lost with its last replica.
             }
-            catch (CheckpointException fault) when (ActiveNames.IsWorthWaiting(fault.Status))
+            catch (CheckpointException fault) when (fault.Status.IsOutageOrShortage())
             {
                 // The step is repeated.
             }

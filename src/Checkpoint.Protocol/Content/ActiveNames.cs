@@ -20,10 +20,6 @@ public static class ActiveNames
     /// <summary>An empty section whose last update says from when on fencing numbers count. It is no UTF-8, so no name has it.</summary>
     public static readonly SectionId Floor = new(new byte[] { 0xFF });
 
-    /// <summary>Whether a standby waits and tries again. A failover ends, and so does a shortage on the hosts.</summary>
-    public static bool IsWorthWaiting(AisStatus status) =>
-        status is AisStatus.TryAgain or AisStatus.Timeout or AisStatus.Unavailable or AisStatus.NoResources or AisStatus.NoMemory;
-
     /// <exception cref="ArgumentException">The name is empty or too long.</exception>
     public static SectionId SectionOf(string name)
     {

@@ -2,7 +2,7 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Protocol;
 
-/// <summary>The commands between a mirror, the hosts and the command line. A host before release 0.8 ends the session at any of them.</summary>
+/// <summary>The commands between a mirror, the hosts and the command line.</summary>
 internal static class MirrorProtocol
 {
     /// <summary>What a mirror's welcome has in place of a host.</summary>
@@ -46,15 +46,13 @@ internal static class MirrorProtocol
     /// </summary>
     public sealed record PreparePromotion : MirrorCommand
     {
-        /// <summary>
-        /// Only these checkpoints count; null for all. A host or a mirror of release 0.8 ends the session if there are names.
-        /// </summary>
+        /// <summary>Only these checkpoints count; null for all.</summary>
         public IReadOnlyList<NamePattern>? Names { get; init; }
     }
 
     /// <summary>
     /// Asks a mirror for the last <see cref="PromotionPrepared"/> before its promotion began. NOT_EXIST if that was forced, or the mirror
-    /// has restarted since. A mirror of release 0.8 ends the session.
+    /// has restarted since.
     /// </summary>
     public sealed record GetPreparation : MirrorCommand;
 

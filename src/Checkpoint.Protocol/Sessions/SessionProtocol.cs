@@ -24,7 +24,7 @@ public static class SessionProtocol
     public sealed record Hello(
         ushort ProtocolVersion, string ClientName, AisVersion RequestedVersion, Profile Profile, bool KnowsOtherHosts = false) : IMessage
     {
-        /// <summary>Set by a relay. A host before release 0.4 closes the connection.</summary>
+        /// <summary>Set by a relay.</summary>
         public RelayHello? Relay { get; init; }
     }
 
@@ -36,7 +36,7 @@ public static class SessionProtocol
         /// <summary>Why a membership call fails behind a relay without <see cref="Member"/>.</summary>
         public const string NoMember = "this machine's relay is no member: set checkpoint.relay.member = on, or use 'checkpoint relay --member'";
 
-        /// <summary>Null unless the relay wants to be a member. A host before release 0.5 then closes the connection.</summary>
+        /// <summary>Null unless the relay wants to be a member.</summary>
         public RelayMembership? Member { get; init; }
     }
 
@@ -77,8 +77,7 @@ public static class SessionProtocol
     public sealed record Heartbeat(ulong Number, bool IsAnswer) : IMessage
     {
         /// <summary>
-        /// Asks the host to end even a local session when its client falls silent. It is a reserved number and not a new message, because
-        /// hosts before release 0.4 close the connection at a message that they do not know.
+        /// Asks the host to end even a local session when its client falls silent. Its number is reserved for this.
         /// </summary>
         public static readonly Heartbeat EndWhenSilent = new(long.MaxValue, false);
 
@@ -87,7 +86,7 @@ public static class SessionProtocol
 
         /// <summary>
         /// R3: the number is the key of abandoned sessions. The answer comes when every host has ended them, and none of their updates can
-        /// still be ordered. Before host protocol 5 it comes at once.
+        /// still be ordered.
         /// </summary>
         public bool IsFence => Number > long.MaxValue;
     }
@@ -151,7 +150,7 @@ public static class SessionProtocol
 
     public sealed record SetActiveReplica(ulong Handle) : Command;
 
-    /// <summary>Raises each limit to at least this. Only for a host that <see cref="SessionId.KnowsRaisedLimits"/>.</summary>
+    /// <summary>Raises each limit to at least this.</summary>
     internal sealed record RaiseLimits(ulong Handle, LimitSet Limits) : Command;
 
     /// <summary>Ok with <see cref="Status"/>.</summary>
@@ -169,7 +168,7 @@ public static class SessionProtocol
 
     /// <summary>
     /// Reads sections that may be absent, all of one state. Ok with <see cref="Data"/> for <see cref="FoundSection.AllOf"/>;
-    /// BAD_OPERATION if the checkpoint is unlinked. It needs host protocol 5.
+    /// BAD_OPERATION if the checkpoint is unlinked.
     /// </summary>
     public sealed record Lookup(ulong Handle, IReadOnlyList<ReadElement> Elements) : Read(Handle, Elements);
 
@@ -206,7 +205,7 @@ public static class SessionProtocol
 
     /// <summary>
     /// As <see cref="TrackFrom"/> from now, for a client that compares all sections after a gap. It is also told the handle's own updates,
-    /// so that it knows each id. Only for a host that <see cref="SessionId.KnowsComparisons"/>, as the next two.
+    /// so that it knows each id.
     /// </summary>
     internal sealed record TrackAndCompare(ulong Handle) : Track(Handle, true);
 
@@ -221,7 +220,7 @@ public static class SessionProtocol
 
     /// <summary>
     /// Reads a section from the answering host's DistributedData map, which needs no lease. Ok with <see cref="StaleSection"/>. NOT_EXIST
-    /// has the index 0 if only the section is absent. A host before release 0.5 ends the session.
+    /// has the index 0 if only the section is absent.
     /// </summary>
     public sealed record ReadStale(CheckpointName Name, SectionId Section) : Command;
 
@@ -273,10 +272,10 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="RedisRefusals"/>. Likewise.</summary>
     public sealed record GetRedisRefusals : Command;
 
-    /// <summary>Ok with <see cref="NodeDelays"/>. Only for a host that speaks <see cref="ProtocolFor.LinkDelays"/>.</summary>
+    /// <summary>Ok with <see cref="NodeDelays"/>.</summary>
     public sealed record GetNodeDelays : Command;
 
-    /// <summary>Sends <see cref="PeerMessage.CloseUnused"/> to all hosts, and does not wait for them. NOT_SUPPORTED before protocol 6.</summary>
+    /// <summary>Sends <see cref="PeerMessage.CloseUnused"/> to all hosts, and does not wait for them.</summary>
     public sealed record CloseUnused(CheckpointName Name) : Command
     {
         /// <summary>
@@ -315,13 +314,16 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
     public sealed record ListCheckpoints : Command;
 
-    /// <summary>Ok with a <see cref="CheckpointList"/> of those that have, or once had, Redis keys. A host before release 0.5 ends the session.</summary>
+    /// <summary>Ok with a <see cref="CheckpointList"/> of those that have, or once had, Redis keys.</summary>
     public sealed record ListTaggedCheckpoints : Command;
 
-    /// <summary>Ok with a <see cref="CheckpointList"/> of those with streams or large sections. A host before release 0.7 ends the session.</summary>
+    /// <summary>
+    /// Ok with a <see cref="CheckpointList"/> of those with streams or large sections. Until it is asked this, a host of 0.9
+    /// converts collections to their oldest encoding for the session, and refuses keys above 64 MiB.
+    /// </summary>
     public sealed record ListVersion3Checkpoints : Command;
 
-    /// <summary>Ok with <see cref="RaisedList"/>. A host before release 0.8 ends the session.</summary>
+    /// <summary>Ok with <see cref="RaisedList"/>.</summary>
     /// <param name="Name">Null lists all names.</param>
     internal sealed record ListRaised(CheckpointName? Name = null) : Command;
 
@@ -337,7 +339,7 @@ public static class SessionProtocol
     /// Orderers move away and the named node leaves. Ok when it has left; NOT_EXIST when no node has that name; BAD_OPERATION when it has the last replica of a
     /// checkpoint: then nothing is done.
     /// </summary>
-    /// <param name="IsForced">It leaves even with the last replica. Only for a host that has refused: older hosts never do, and cannot read this.</param>
+    /// <param name="IsForced">It leaves even with the last replica.</param>
     public sealed record Drain(string NodeName, bool IsForced = false) : Command;
 
     /// <summary>
@@ -416,7 +418,7 @@ public static class SessionProtocol
     /// <summary>What the host that answers knows of its links to each other host of the cluster.</summary>
     public sealed record NodeLinks(IReadOnlyList<LinkRow> Rows) : Report;
 
-    /// <param name="Rows">Each link of the view whose delay the host knows. Before protocol 8, these are only its own.</param>
+    /// <param name="Rows">Each link of the view whose delay the host knows.</param>
     public sealed record NodeDelays(IReadOnlyList<LinkDelay> Rows) : Report;
 
     /// <param name="Delay">In nanoseconds: the larger of what its two ends have measured.</param>
