@@ -12,7 +12,6 @@ using Checkpoint.Actors.Map;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Store;
-using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Journal;
 using Checkpoint.Host.Limits;
 using Checkpoint.Protocol;
@@ -34,7 +33,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     /// <summary>The journal plugin's instances that use the journal: for checkpoints, and for views.</summary>
     public static readonly string[] JournalPlugins = ["akka.persistence.journal.sql", "akka.persistence.journal.views"];
 
-    /// <summary>Obsolete keys and what became of them, for the operator.</summary>
+    /// <summary>What the operator should know about settings that are accepted.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     /// <param name="file">The node's file.</param>
@@ -48,23 +47,22 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
 
     /// <inheritdoc cref="From"/>
     public static HostConfiguration Load(HostFile file, ProcessLimits? process) => file.Faults.Count == 0
-        ? Of([file.Overrides, file.Content], process)
+        ? From(file.Merged, process)
         : throw new ConfigurationFaultsException(file.Faults); // What was not understood would show up as missing.
 
     /// <param name="process">What the process may have; null: it is not asked.</param>
     /// <exception cref="ConfigurationFaultsException">Names every fault.</exception>
-    public static HostConfiguration From(Config own, ProcessLimits? process = null) => Of([own], process);
-
-    /// <param name="sources">The strongest first.</param>
-    private static HostConfiguration Of(Config[] sources, ProcessLimits? process)
+    public static HostConfiguration From(Config given, ProcessLimits? process = null)
     {
         List<string> faults = [], warnings = [];
-        var own = OldHostFile.Translate(sources, faults, warnings).WithFallback(HoconFiles.HostDefaults());
+        var own = given.WithFallback(HoconFiles.HostDefaults());
         var whole = own.WithFallback(CheckpointReference.Defaults());
         OwnKeys.Check(own, faults);
         var reader = new OptionsReader(whole, faults);
         var options = WithSecret(HostOptions.Read(reader), own, warnings);
         var node = NodeOf(options, reader);
+        RefusedKeys.CheckDotNetty(own, faults);
+        RefusedKeys.CheckSharding(own, faults);
         AkkaKeys.Check(own, faults);
         AkkaRules.Check(own, JournalPlugins, faults);
         AkkaRules.CheckConfigLog(own, options.Journal.ConnectionString, faults);
@@ -77,7 +75,7 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         if (faults.Count == 0 && NetworkRules.Listening(own, options, faults, warnings) is { } listening)
             whole = listening.WithFallback(whole);
         if (faults.Count > 0)
-            throw new ConfigurationFaultsException([.. faults.Select(fault => OldTransportKeys.NameOldKey(fault, own))]);
+            throw new ConfigurationFaultsException(faults);
 
         var seeds = own.GetStringList(NetworkRules.Seeds).Select(Address.Parse).ToImmutableList();
         var configuration = new HostConfiguration(options, node, seeds, ForAkka(whole, options, node.Machine.Levels)) { Warnings = [.. warnings.Distinct()] };

@@ -58,6 +58,7 @@ internal sealed record HostClientOptions
         List<string> faults = [], warnings = [];
         var (own, here) = (file.Merged, Directory.GetCurrentDirectory());
         OwnKeys.Check(own, faults);
+        RefusedKeys.CheckDotNetty(own, faults);
         var reader = new OptionsReader(own.WithFallback(CheckpointReference.Defaults()), faults);
         var directory = PathRules.Folder(reader, "data-directory", reader.Required("data-directory"), here);
         var beside = reader.IsFaulty("data-directory") ? here : directory;

@@ -21,6 +21,9 @@ public static class Editors
 
     public static TheoryData<string> All => [.. Ways.Keys];
 
+    /// <summary>The ways that give UTF-8, or name their encoding with a byte order mark.</summary>
+    public static TheoryData<string> Unambiguous => [.. Ways.Keys.Except(["UTF-16 without a mark"])];
+
     public static byte[] Save(string way, string text) => Ways[way](text);
 
     private static byte[] Marked(Encoding encoding, string text) => [.. encoding.GetPreamble(), .. encoding.GetBytes(text)];

@@ -85,6 +85,14 @@ public sealed class HoconSyntaxTests : IDisposable
     [Fact(DisplayName = "A text in another encoding is refused where a value would be misread, and not for a comment")]
     public void Latin1() => Assert.Contains("line 2: this is not UTF-8", FaultOf(Encoding.Latin1.GetBytes("# Größe\na = \"/srv/größe\"")), StringComparison.Ordinal);
 
+    [Theory(DisplayName = "UTF-16 and UTF-32 without a byte order mark are refused, also in a comment")]
+    [InlineData("utf-16LE")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-32LE")]
+    [InlineData("utf-32BE")]
+    public void No_mark(string encoding) => Assert.All(["a = 1\n", "# a = 1"], text => Assert.Equal(
+        $"{_files.PathOf("a.conf")}: it is not UTF-8 text: save it as UTF-8", FaultOf(Encoding.GetEncoding(encoding).GetBytes(text))));
+
     [Fact(DisplayName = "Nesting, substitutions and the file itself have limits")]
     public void Limits()
     {

@@ -33,7 +33,7 @@ public sealed class HostFileTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Theory(DisplayName = "Line ends, encodings and spacing change nothing, in a file and in what it includes")]
-    [MemberData(nameof(Editors.All), MemberType = typeof(Editors))]
+    [MemberData(nameof(Editors.Unambiguous), MemberType = typeof(Editors))]
     public void Editor(string way)
     {
         _files.Write("more.conf", Editors.Save(way, "checkpoint.log.file = \"größe.log\"\n"));

@@ -1,7 +1,6 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Checkpoint.Actors.Configuration;
-using Checkpoint.Host.Compatibility;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Configuration;
@@ -24,7 +23,7 @@ public static class AkkaKeys
         "akka.actor.deployment", "akka.actor.mailbox", "akka.actor.router.type-mapping",
         "akka.actor.serializers", "akka.actor.serialization-bindings", "akka.actor.serialization-identifiers",
         "akka.cluster.role", "akka.remote.adapters",
-        OldHostFile.Sharding, OldTransportKeys.Block, // Checked when they are translated.
+        RefusedKeys.Sharding, RefusedKeys.DotNetty, // RefusedKeys has a better message for these.
     ];
 
     /// <summary>

@@ -27,8 +27,7 @@ public sealed class NetworkStringTests
     public void Addresses(string hocon, string fault) =>
         Assert.Contains(NodeText.FaultsWith($"{Tcp}.{hocon}"), actual => actual.StartsWith($"{Tcp}.{fault}", StringComparison.Ordinal));
 
-    [Theory(DisplayName = "Another transport, or keys of one that is not used, are refused")]
-    [InlineData("akka.remote.dot-netty.udp.port = 4711", "akka.remote.dot-netty.udp.port is not a key: use akka.remote.checkpoint-tcp")]
+    [Theory(DisplayName = "Another transport is refused")]
     [InlineData("akka.remote.enabled-transports = [\"akka.remote.dot-netty.udp\"]", "akka.remote.enabled-transports must be [\"akka.remote.checkpoint-tcp\"]")]
     [InlineData("akka.remote.checkpoint-tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"", "akka.remote.checkpoint-tcp.transport-class = ")]
     [InlineData("checkpoint.tls.enabled = on", "checkpoint.tls.certificate must be set with checkpoint.tls.enabled = on")]

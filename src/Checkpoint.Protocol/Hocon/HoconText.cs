@@ -1,4 +1,3 @@
-using System.Text;
 using static Checkpoint.Protocol.HoconNode;
 
 namespace Checkpoint.Protocol;
@@ -10,7 +9,7 @@ namespace Checkpoint.Protocol;
 /// </summary>
 public sealed class HoconText
 {
-    private const int FileBytesMax = 1 << 20;
+    private const int FileCharactersMax = 1 << 20;
     private const int IncludeDepthMax = 16;
     private const int FilesMax = 256;
 
@@ -43,23 +42,15 @@ public sealed class HoconText
     /// <param name="source">The text's name in error messages.</param>
     public string Read(string text, string source) => Resolve(Parse(text, source, [], []), source);
 
-    /// <summary>UTF-8, or UTF-16 and UTF-32 as editors on Windows write them.</summary>
+    /// <summary>UTF-8, unless a byte order mark names another encoding. UTF-16 without a mark is refused for its NUL bytes.</summary>
     private static string Decode(string path)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        var bytes = new byte[FileBytesMax + 1];
-        var count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-        if (count > FileBytesMax)
-            throw new IOException($"it has more than {FileBytesMax >> 20} MiB, so it is not a configuration");
-        var encoding = bytes.AsSpan(0, count) switch
-        {
-            [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
-            [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
-            _ => Encoding.UTF8,
-        };
-        using var reader = new StreamReader(new MemoryStream(bytes, 0, count), encoding, detectEncodingFromByteOrderMarks: true);
-        var text = reader.ReadToEnd();
-        return text.Contains('\0', StringComparison.Ordinal) ? throw new IOException("it is not text: save it as UTF-8") : text;
+        using var reader = new StreamReader(path);
+        var buffer = new char[FileCharactersMax + 1];
+        var text = new string(buffer, 0, reader.ReadBlock(buffer));
+        if (text.Length > FileCharactersMax)
+            throw new IOException($"it has more than {FileCharactersMax >> 20} MiB, so it is not a configuration");
+        return text.Contains('\0', StringComparison.Ordinal) ? throw new IOException("it is not UTF-8 text: save it as UTF-8") : text;
     }
 
     /// <summary>Adds the source's name to errors that have no line.</summary>

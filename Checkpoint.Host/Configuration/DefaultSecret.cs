@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Checkpoint.Host.Compatibility;
+namespace Checkpoint.Host.Configuration;
 
 /// <summary>
 /// The secret's file for a host whose configuration names none. Such a host listens on loopback, so all hosts of its cluster are on this
