@@ -9,6 +9,9 @@ public sealed class LintTests
     [Fact(DisplayName = "A fault fails the linter in a new file and passes in an old one, and a listed old file that is gone is an error")]
     public Task New_files_only() => PlantAsync("sh");
 
+    [Fact(DisplayName = "An added line of more than 140 columns fails the linter, also in a fresh clone, and a moved one passes")]
+    public Task Columns() => PlantAsync("columns");
+
     [Fact(DisplayName = "The build applies the recommended analyzers to a new C# file")]
     [Trait("Category", "Release")]
     public Task Analyzers() => PlantAsync("cs");

@@ -5,7 +5,9 @@
 #   tools/lint/run.sh --install [PATH...]   only installs the linters
 #   --changed    leaves out the files that have passed as they are
 #   --no-build   leaves out the analyzers of C#, which need a build (new-files.targets)
-# Last line: N passed, N failed, 0 skipped, where the check of old-files.txt and each language count once. Exit code 1 after a finding, 2 for bad usage.
+# It also checks the width of added lines, in old files too (columns.sh).
+# Last line: N passed, N failed, 0 skipped, where old-files.txt, the width and each language count once.
+# Exit code 1 after a finding, 2 for bad usage.
 set -uo pipefail
 caller=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
@@ -23,7 +25,7 @@ for argument in "$@"; do
     --changed) only_changed=1 ;;
     --no-build) no_build=1 ;;
     --install) only_install=1 ;;
-    -h | --help) sed -n '2,8s/^# \{0,1\}//p' tools/lint/run.sh; exit 0 ;;
+    -h | --help) sed -n '2,10s/^# \{0,1\}//p' tools/lint/run.sh; exit 0 ;;
     -*) usage_error "unknown option $argument (--fix, --changed, --no-build, --install, --help)" ;;
     *)
       path=$(cd "$caller" && realpath -q -e --relative-base="$root" -- "$argument") || usage_error "$argument does not exist"
@@ -76,12 +78,13 @@ fi
 [[ -z $only_install ]] || exit 0
 
 passed=0 failed=0
-# check TITLE COMMAND...: shows the command's output only if it fails.
+# check TITLE COMMAND...: shows the command's notes, and its whole output if it fails.
 check() {
   local title=$1 since=$SECONDS output
   shift
   if output=$("$@" 2>&1 </dev/null); then
     echo "ok: lint $title ($((SECONDS - since)) s)"
+    sed -n '/^note: /p' <<<"$output"
     passed=$((passed + 1))
   else
     printf 'FAILED: lint %s\n%s\n' "$title" "${output//"$root/"/}"
@@ -98,6 +101,7 @@ fingerprints() {
 }
 
 check "list of old files" check_old_list
+check "width of added lines" tools/lint/columns.sh "${paths[@]}"
 for language in "${languages[@]}"; do
   mapfile -t files < <(printf %s "${files_of[$language]}")
   if [[ -n $only_changed ]]; then
