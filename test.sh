@@ -2,12 +2,13 @@
 # Builds and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
 #   ./test.sh                 the short suite: all tests without a category. It needs gcc, make and Python (up to 6 minutes on 2 cores)
 #   ./test.sh --lint [FILE]   the linters and analyzers, on all new files or on those named (tools/lint/run.sh)
-#   ./test.sh --long          the category Long, with database servers and a browser (up to 40 minutes); a failed test gets one more run
+#   ./test.sh --long          the category Long, with database servers and a browser (up to 40 minutes)
 #   ./test.sh --release       the same for the category Release, which CI leaves out and which runs before a release
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; of all suites, unless --quick, --long or --release chooses one
 #   ./test.sh --quick         names the short suite, for --filter
 #   ./test.sh --mutants       does a test notice when a rule is broken? (tools/Checkpoint.Trials/mutants.sh)
 # Last line: N passed, N failed, N skipped. Exit code 0 only if something passed and nothing failed. Details are in TestResults/SUITE/.
+# A test that lacks a Debian package fails. --filter alone installs no Redis server or library: add --long or --release for those.
 set -uo pipefail
 caller=$PWD
 cd "$(dirname "$0")"
@@ -21,7 +22,7 @@ while [ $# -gt 0 ]; do
     --mutants|--lint) [ -z "$suite$word" ] || usage_error "$1 goes with no other option of this script" ;;&
     --mutants) shift; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
     --lint) shift; root=$PWD; cd "$caller" && exec "$root/tools/lint/run.sh" "$@" ;;
-    -h|--help) sed -n '2,10s/^# \{0,1\}//p' test.sh; exit 0 ;;
+    -h|--help) sed -n '2,11s/^# \{0,1\}//p' test.sh; exit 0 ;;
     *) usage_error "$1? (--long, --release, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
   esac
   shift
@@ -100,6 +101,7 @@ install_missing() {
   command -v strace >/dev/null || install_packages "tests of export watch its fsync" strace
   command -v dpkg-buildflags >/dev/null || install_packages "one test makes the Debian packages" dpkg-dev
   [ -e /usr/bin/chromium-headless-shell ] || [ -e /usr/bin/chromium ] || install_packages "a browser, for one test" chromium-headless-shell
+  command -v systemd-analyze >/dev/null || install_packages "a test verifies the unit file" systemd
   [ -n "$is_slow" ] || return 0
   command -v redis-server >/dev/null || install_server redis-server
   command -v npm >/dev/null || install_packages "Redis libraries for JavaScript" npm
@@ -118,6 +120,7 @@ install_missing() {
   command -v rtpengine >/dev/null || install_server rtpengine-daemon
   { command -v nft >/dev/null && [ -e /usr/share/doc/libjemalloc2 ]; } || install_packages "tests of Redis clients" nftables libjemalloc2
   [ "$suite" != release ] || [ -e /usr/sbin/nutcracker ] || install_server nutcracker
+  [ "$suite" != release ] || hash vde_switch wirefilter 2>/dev/null || install_packages "trials delay a link" vde-switch vde-wirefilter
   command -v prometheus >/dev/null || install_server prometheus
   command -v prometheus-redis-exporter >/dev/null || install_server prometheus-redis-exporter
   { hash curl ip jq openssl sqlite3 2>/dev/null && [ -e /usr/include/hiredis ]; } || install_packages "the trials" curl iproute2 jq openssl sqlite3 libhiredis-dev
@@ -205,7 +208,6 @@ else
   step "running the tests that run alone"
   tests run alone "($filter)&Runs=Alone" || broken "the tests could not be run"
 fi
-[ -z "$is_slow" ] || tests again || broken "the failed tests could not be run again"
 
 if [ -n "$checks_api" ]; then
   step "checking that the tests have executed every public member"

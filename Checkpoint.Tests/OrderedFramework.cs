@@ -63,7 +63,10 @@ public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramew
                         return;
 
                     RunningTests.Enter(phase, collection.Item1.DisplayName.Split(' ', '.')[^1]);
-                    var summary = await RunTestCollectionAsync(messageBus, collection.Item1, tests, cancellationTokenSource);
+                    using var skipping = new SkippingBus(messageBus);
+                    var summary = await RunTestCollectionAsync(skipping, collection.Item1, tests, cancellationTokenSource);
+                    summary.Failed -= skipping.Skipped;
+                    summary.Skipped += skipping.Skipped;
                     lock (total)
                         total.Aggregate(summary);
                 });

@@ -26,8 +26,12 @@ internal static class NativeBuild
     /// <summary>The same with <c>build.sh tsan</c>: every access of every thread is watched.</summary>
     public static string ThreadSanitizerPathOf(string file) => Path.Combine(ThreadSanitizerDirectory.Value, file);
 
+    /// <summary>Skips the running test on a machine that cannot build C code.</summary>
+    public static void RequireCompiler() => Needs.Require("gcc", "make", "/usr/include/stdio.h");
+
     private static string Build(string into, params string[] variant)
     {
+        RequireCompiler();
         var native = Repository.PathOf("Checkpoint.Native");
         var run = Run(new ProcessStartInfo("bash", [Path.Combine(native, "build.sh"), .. variant]));
         Assert.True(run.ExitCode == 0, $"Checkpoint.Native/build.sh {string.Join(' ', variant)} ended with {run.ExitCode}:\n{run.Error}\n{run.Out}");

@@ -8,6 +8,8 @@ internal sealed record NativeRun(int ExitCode, string Out, string Error)
 {
     public static async Task<NativeRun> OfAsync(string program, IEnumerable<string> arguments, string socket, TimeSpan patience, params (string Name, string Value)[] environment)
     {
+        if (!program.Contains('/', StringComparison.Ordinal))
+            Needs.Require(program);
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["CHECKPOINT_SOCKET"] = socket;
         foreach (var (name, value) in environment)

@@ -71,6 +71,7 @@ public sealed class NoticesTests : IDisposable
 
     private Task<NativeRun> CheckAsync(string notices)
     {
+        Needs.Require("python3");
         Write("package/THIRD-PARTY-NOTICES.txt", notices);
         ZipFile.CreateFromDirectory(PathOf("package"), PathOf("tool.nupkg"));
         return RunAsync("check_notices.py", "tool.nupkg");

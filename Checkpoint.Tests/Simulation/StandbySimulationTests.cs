@@ -1,4 +1,5 @@
 using Checkpoint.Simulation;
+using Checkpoint.Tests.Native;
 
 namespace Checkpoint.Tests.Simulation;
 
@@ -13,6 +14,7 @@ public sealed class StandbySimulationTests
 
     private static void Run(int first, int count)
     {
+        NativeBuild.RequireCompiler();
         var (copies, merged, restores) = (0, 0, 0);
         foreach (var seed in Enumerable.Range(first, count))
         {

@@ -5,10 +5,12 @@ namespace Checkpoint.Tests.Tidy;
 /// <summary>The checkout that the tests were built from.</summary>
 public static class Repository
 {
+    private static readonly Lazy<IReadOnlyList<string>> Listed = new(ListFiles);
+
     public static string Root { get; } = FindRoot();
 
     /// <summary>Every file that git knows here or would add, by its path below the root.</summary>
-    public static IReadOnlyList<string> Files { get; } = ListFiles();
+    public static IReadOnlyList<string> Files => Listed.Value;
 
     public static string PathOf(string file) => Path.Combine(Root, file);
 
@@ -30,6 +32,7 @@ public static class Repository
 
     private static IReadOnlyList<string> ListFiles()
     {
+        Needs.Require(NeedsFactAttribute.Checkout, "git");
         var git = new ProcessStartInfo("git", ["-c", "core.quotepath=off", "-c", "safe.directory=*", "ls-files", "--cached", "--others", "--exclude-standard"])
         {
             WorkingDirectory = Root,

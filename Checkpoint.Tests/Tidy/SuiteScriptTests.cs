@@ -3,19 +3,19 @@ using Checkpoint.Tests.Native;
 
 namespace Checkpoint.Tests.Tidy;
 
-/// <summary>How test.sh runs, repeats and counts tests. A script stands in for <c>dotnet test</c>.</summary>
+/// <summary>How test.sh runs and counts tests. A script stands in for <c>dotnet test</c>.</summary>
 [Trait("Category", "Long")]
 public sealed class SuiteScriptTests : IDisposable
 {
     private readonly Scratch _folder = new();
+    private string? _message;
 
     public SuiteScriptTests()
     {
-        // It records its arguments, prints noise, and delivers the results that the test has prepared.
+        // It prints noise, and delivers the results that the test has prepared.
         _folder.Write("dotnet", """
             #!/bin/sh
             cd "$(dirname "$0")" || exit
-            echo "$*" >arguments
             echo "a line of Akka's log"
             while [ "$1" != --results-directory ]; do shift; done
             [ ! -e next.trx ] || mv next.trx "$2/tests.trx"
@@ -55,41 +55,33 @@ public sealed class SuiteScriptTests : IDisposable
         Assert.Equal((1, "1 passed, 1 failed, 0 skipped"), await ClosingLineAsync());
     }
 
-    [Fact(DisplayName = "Only failed tests run again, one at a time; one that passes then is named, and its first failure is kept")]
-    public async Task Passes_again()
+    [Fact(DisplayName = "A test that has failed once fails the suite, even if it passes in a later run")]
+    public async Task Passes_later()
     {
-        await RunAsync("first", 1, ("A", "Passed"), ("B", "Failed"));
+        await RunAsync("first", 1, ("A", "Failed"));
 
-        await AgainAsync(0, ("B", "Passed"));
+        await RunAsync("again", 0, ("A", "Passed"));
 
-        Assert.EndsWith(
-            "--filter FullyQualifiedName=Specs.B -- xUnit.MaxParallelThreads=1\n",
-            File.ReadAllText(_folder.PathOf("arguments")),
-            StringComparison.Ordinal);
-        Assert.Contains("PASSED ONLY AT ITS SECOND RUN: Specs.B", (await ScriptAsync("report")).Out, StringComparison.Ordinal);
-        Assert.Contains("output of B", File.ReadAllText(_folder.PathOf("results/first/failures.txt")), StringComparison.Ordinal);
-        Assert.Equal((0, "2 passed, 0 failed, 0 skipped"), await ClosingLineAsync());
+        Assert.Contains("output of A", File.ReadAllText(_folder.PathOf("results/first/failures.txt")), StringComparison.Ordinal);
+        Assert.Equal((1, "1 passed, 1 failed, 0 skipped"), await ClosingLineAsync());
     }
 
-    [Theory(DisplayName = "A test that does not pass at its second run fails the suite")]
-    [InlineData("Failed", 1)]
-    [InlineData("NotExecuted", 0)]
-    public async Task Fails_again(string outcome, int exitCode)
+    [Fact(DisplayName = "A test that is skipped for lack of a package fails the suite")]
+    public async Task Lacks_package()
     {
-        await RunAsync("first", 1, ("A", "Failed"), ("B", "Failed"));
+        _message = Needs.Unmet("no-such-program");
 
-        await AgainAsync(exitCode, ("A", "Passed"), ("B", outcome));
+        await RunAsync("first", 0, ("A", "Passed"), ("B", "NotExecuted"));
 
         Assert.Equal((1, "1 passed, 1 failed, 0 skipped"), await ClosingLineAsync());
     }
 
-    [Fact(DisplayName = "A run that crashes fails the suite, even if its failed tests pass at their second run")]
+    [Fact(DisplayName = "A run that crashes fails the suite")]
     public async Task Crashes()
     {
-        Prepare(1, isAborted: true, ("A", "Failed"));
-        await ScriptAsync("run", "first", "Category=Long");
+        Prepare(1, isAborted: true, ("A", "Passed"));
 
-        await AgainAsync(0, ("A", "Passed"));
+        await ScriptAsync("run", "first", "Category=Long");
 
         Assert.Equal((1, "1 passed, 1 failed, 0 skipped"), await ClosingLineAsync());
     }
@@ -118,12 +110,6 @@ public sealed class SuiteScriptTests : IDisposable
         return ScriptAsync("run", name, "Category=Long");
     }
 
-    private Task<NativeRun> AgainAsync(int exitCode, params (string Test, string Outcome)[] results)
-    {
-        Prepare(exitCode, isAborted: false, results);
-        return ScriptAsync("again");
-    }
-
     private async Task<(int ExitCode, string Line)> ClosingLineAsync()
     {
         var report = await ScriptAsync("report");
@@ -136,7 +122,7 @@ public sealed class SuiteScriptTests : IDisposable
             <UnitTestResult testId="{result.Test}" testName="shown {result.Test}" outcome="{result.Outcome}" duration="00:00:01.5">
               <Output>
                 <StdOut>output of {result.Test}</StdOut>
-                <ErrorInfo><Message>why {result.Test} &lt;failed&gt;</Message></ErrorInfo>
+                <ErrorInfo><Message>{_message ?? $"why {result.Test} &lt;failed&gt;"}</Message></ErrorInfo>
               </Output>
             </UnitTestResult>
             """);

@@ -14,6 +14,7 @@ public sealed class TrialLibraryTests : IDisposable
     [Fact(DisplayName = "The usage of a process is read while its threads exit, and its context switches never fall")]
     public async Task Exiting_threads()
     {
+        Needs.Require("python3");
         var run = await RunAsync("""
             mkfifo "$run/started"
             python3 -c '

@@ -13,7 +13,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
 
-SECOND_RUN = "again"
+# Checkpoint.Tests/Needs.cs gives this reason for a test that lacks a program.
+LACKS_PACKAGE = "needs the Debian package"
 PROGRESS_SECONDS = 60
 SHOWN_FAILURES_MAX = 10
 SHOWN_LINES_MAX = 25
@@ -37,7 +38,12 @@ class Result:
 
     @property
     def has_failed(self) -> bool:
-        return self.outcome not in ("Passed", "NotExecuted")
+        return self.outcome != "Passed" and not self.is_skipped
+
+    @property
+    def is_skipped(self) -> bool:
+        """A test that lacks a package has failed, because test.sh should have installed it."""
+        return self.outcome == "NotExecuted" and LACKS_PACKAGE not in self.error
 
 
 @dataclass(frozen=True)
@@ -60,34 +66,21 @@ def main() -> int:
     run_command = commands.add_parser("run", help="runs the tests that match a filter")
     run_command.add_argument("name")
     run_command.add_argument("filter")
-    commands.add_parser("again", help="gives each failed test one more run, alone")
     commands.add_parser("report", help="prints the failures and the closing line; exits with 1 unless the suite passed")
     arguments = parser.parse_args()
 
     if arguments.command == "report":
         return report(arguments.results)
-    if arguments.command == "again":
-        run_again(arguments.results, arguments.assembly)
-    else:
-        run_tests(arguments.results / arguments.name, arguments.assembly, arguments.filter, [])
+    run_tests(arguments.results / arguments.name, arguments.assembly, arguments.filter)
     return 0
 
 
-def run_again(results: Path, assemblies: list[str]) -> None:
-    methods = sorted({failure.method for run in first_runs(results) for failure in run.failures})
-    if not methods:
-        return
-    print(f"\n== running {len(methods)} failed test(s) once more, alone", flush=True)
-    test_filter = "|".join(f"FullyQualifiedName={method}" for method in methods)
-    run_tests(results / SECOND_RUN, assemblies, test_filter, ["--", "xUnit.MaxParallelThreads=1"])
-
-
-def run_tests(folder: Path, assemblies: list[str], test_filter: str, settings: list[str]) -> None:
+def run_tests(folder: Path, assemblies: list[str], test_filter: str) -> None:
     folder.mkdir(parents=True)
     command = [
         "dotnet", "test", *assemblies, "--nologo", "--results-directory", str(folder.resolve()),
         "--logger", "trx;LogFileName=tests.trx", "--logger", "console;verbosity=normal",
-        "--blame-hang-timeout", "10m", "--blame-hang-dump-type", "none", "--filter", test_filter, *settings,
+        "--blame-hang-timeout", "10m", "--blame-hang-dump-type", "none", "--filter", test_filter,
     ]
     environment = os.environ | {"CHECKPOINT_TEST_LOGS": str(folder.resolve() / "logs")}
     # The output goes to a file, because a process that a test left behind would keep a pipe open.
@@ -116,34 +109,27 @@ def wait_with_progress(process: "subprocess.Popen[bytes]", log: Path) -> int:
             return process.returncode
 
 
-def report(results: Path) -> int:
-    runs = first_runs(results)
-    first_results = [result for run in runs for result in run.results]
-    write_times(results / "times.txt", first_results)
-    print_slowest_classes(first_results)
-    second = read_run(results / SECOND_RUN) if (results / SECOND_RUN).exists() else Run(results, [], "")
-    # All rows of a theory run again, so a method has passed only if none of them failed.
-    cleared = {one.method for one in second.results if one.outcome == "Passed"} - {one.method for one in second.failures}
+def report(folder: Path) -> int:
+    runs = [read_run(log.parent) for log in sorted(folder.glob("*/output.log"))]
+    results = [result for run in runs for result in run.results]
+    write_times(folder / "times.txt", results)
+    print_slowest_classes(results)
 
-    failures = [failure for run in runs for failure in run.failures if failure.method not in cleared]
-    shown = second.failures or failures
-    for failure in shown[:SHOWN_FAILURES_MAX]:
+    skips = [result for result in results if result.is_skipped]
+    for reason, count in Counter(skip.error for skip in skips).items():
+        print(f"SKIPPED: {count} test(s): {reason}")
+    failures = [failure for run in runs for failure in run.failures]
+    for failure in failures[:SHOWN_FAILURES_MAX]:
         print(f"\nFAILED: {failure.name}\n{first_lines(failure.error)}")
-    for failure in shown[SHOWN_FAILURES_MAX:]:
+    for failure in failures[SHOWN_FAILURES_MAX:]:
         print(f"FAILED: {failure.name}")
-    crashes = [run for run in [*runs, second] if run.crash]
+    crashes = [run for run in runs if run.crash]
     for run in crashes:
         print(f"\nFAILED: the run did not finish; see {run.folder}/output.log\n{first_lines(run.crash)}")
-    for run in runs:
-        for failure in run.failures:
-            if failure.method in cleared:
-                print(f"\nPASSED ONLY AT ITS SECOND RUN: {failure.name}\n{first_lines(failure.error)}")
-                print(f"The first run's output is in {run.folder}/failures.txt, and its hosts' logs are in {run.folder}/logs.")
 
-    skipped = sum(result.outcome == "NotExecuted" for result in first_results)
-    passed = len(first_results) - skipped - len(failures)
+    passed = len(results) - len(skips) - len(failures)
     failed = len(failures) + len(crashes)
-    print(f"{passed} passed, {failed} failed, {skipped} skipped")
+    print(f"{passed} passed, {failed} failed, {len(skips)} skipped")
     return 0 if passed > 0 and failed == 0 else 1
 
 
@@ -165,10 +151,6 @@ def print_slowest_classes(results: list[Result]) -> None:
     print("The slowest classes (times.txt has every test):")
     for name, total in milliseconds.most_common(SHOWN_CLASSES_MAX):
         print(f"{total / 1000:7.1f} s  {name}")
-
-
-def first_runs(results: Path) -> list[Run]:
-    return [read_run(log.parent) for log in sorted(results.glob("*/output.log")) if log.parent.name != SECOND_RUN]
 
 
 def read_run(folder: Path) -> Run:

@@ -88,6 +88,7 @@ public sealed class ServiceManagerTests
     public void Runtime_directory_stays() => Assert.Contains("RuntimeDirectoryPreserve=yes", Unit.Split('\n'));
 
     [NeedsFact("systemd-analyze", DisplayName = "systemd finds nothing wrong with the unit")]
+    [Trait("Category", "Long")]
     public async Task Unit_is_valid()
     {
         var directory = Directory.CreateTempSubdirectory("ckpt-");
