@@ -15,7 +15,7 @@ internal sealed class Bystander : ReceiveActor
     public Bystander()
     {
         Receive<long>(OnTimestamp);
-        Receive<ClusterEvent.UnreachableMember>(OnUnreachable);
+        Receive<ClusterEvent.UnreachableMember>(gone => Events.Say($"unreachable {gone.Member.Address} {gone.Member.Status}"));
     }
 
     protected override void PreStart()
@@ -28,13 +28,6 @@ internal sealed class Bystander : ReceiveActor
     }
 
     protected override void PostStop() => _stopped.SetResult();
-
-    /// <summary>A node that exits has handed off its shards, and its process may end before the leader has removed it.</summary>
-    private static void OnUnreachable(ClusterEvent.UnreachableMember gone)
-    {
-        var kind = gone.Member.Status == MemberStatus.Exiting ? "exited" : "unreachable";
-        Events.Say($"{kind} {gone.Member.Address}");
-    }
 
     private void SendTimestamps(IActorRef self)
     {

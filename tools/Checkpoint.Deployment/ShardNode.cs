@@ -61,14 +61,20 @@ internal static class ShardNode
         application.MapPost("/singleton/{command}", (string command, ActorRegistry registry) => AskAsync(registry.Get<Counter>(), command));
         application.MapPost("/{entity:int}/{command}", (int entity, string command, ActorSystem system) =>
             AskAsync(RegionOf(system, entity % Regions), new ShardingEnvelope($"{entity}", command)));
-        application.MapPost("/members", (ActorSystem system) =>
-            $"{Cluster.Get(system).State.Members.Count(member => member.Status == MemberStatus.Up)}");
+        application.MapPost("/members", (ActorSystem system) => $"{SettledMembers(system)}");
         application.MapPost("/shards", async (ActorSystem system) =>
         {
             var states = await Task.WhenAll(Enumerable.Range(0, Regions)
                 .Select(region => RegionOf(system, region).Ask<CurrentShardRegionState>(GetShardRegionState.Instance, AskTimeout)));
             return $"{states.Sum(state => state.Shards.Count)}";
         });
+    }
+
+    /// <returns>The number of members, or 0 while one joins or leaves.</returns>
+    private static int SettledMembers(ActorSystem system)
+    {
+        var members = Cluster.Get(system).State.Members;
+        return members.All(member => member.Status == MemberStatus.Up) ? members.Count : 0;
     }
 
     private static IActorRef RegionOf(ActorSystem system, int region) => ClusterSharding.Get(system).ShardRegion($"region{region}");

@@ -74,6 +74,8 @@ internal sealed class AkkaApplication : IAsyncDisposable
         await CheckActorsAsync();
         var seconds = since.Elapsed.TotalSeconds;
 
+        // Akka marks a member as unreachable and down if a new process joins from its address before the member is removed.
+        await UntilMembersAsync(Size - 1);
         await node.RestartAsync(_report, FailoverPatience);
         await UntilMembersAsync(Size);
         return (shards, seconds);

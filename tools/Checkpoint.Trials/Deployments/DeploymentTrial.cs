@@ -18,6 +18,8 @@ public sealed class DeploymentTrial(TrialOptions options) : Trial(options)
 
     private string Connection => $"{string.Join(',', Hosts.Select(host => host.Address))};SecretFile={Hosts[0].ClientOptions.SecretFile}";
 
+    private int Unreachable => _events.Count(words => words[0] == "unreachable");
+
     private long LongestWait => NumbersOf("waited").DefaultIfEmpty().Max();
 
     protected override async Task RunScenarioAsync()
@@ -96,8 +98,7 @@ public sealed class DeploymentTrial(TrialOptions options) : Trial(options)
 
     private async Task JudgeReplacementsAsync()
     {
-        var unreachable = _events.Count(words => words[0] == "unreachable");
-        Report.Check(unreachable == 0, $"{unreachable} nodes were marked unreachable");
+        Report.Check(Unreachable == 0, $"{Unreachable} nodes were marked unreachable");
         Report.Check(LongestWait <= WaitMaxMilliseconds, $"an actor outside the shards has waited for at most {LongestWait} ms");
 
         var plain = Report.Samples("handoff without leases, s").Average();
@@ -128,6 +129,7 @@ public sealed class DeploymentTrial(TrialOptions options) : Trial(options)
 
         await _akka.UntilMembersAsync(AkkaApplication.Size - 1);
         Report.Say($"{victim.Name} was killed with {shards.Max()} shards. The others are up, and all actors answer after {seconds:0.0} s");
+        Report.Check(Unreachable > 0, $"the killed node was marked unreachable by {Unreachable} others");
         Report.Check(Report.Total("refused") > 0, $"the full hosts have refused {Report.Total("refused")} saves");
     }
 

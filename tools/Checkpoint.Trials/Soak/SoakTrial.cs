@@ -196,8 +196,6 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         await application.CheckSingletonAsync();
         var unreachable = events.Count(words => words[0] == "unreachable");
         Check(unreachable == 0, $"{unreachable} Akka nodes were marked unreachable in {Report.Total("replaced")} deployments");
-        var exited = events.Count(words => words[0] == "exited");
-        Report.Say($"{exited} times an exiting Akka node had ended before the leader removed it, which is no fault");
         Check(Report.Total("lost") == 0, $"{Report.Total("lost")} of {Report.Total("acknowledged")} changes of deployed actors are lost");
     }
 
