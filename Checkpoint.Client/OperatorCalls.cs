@@ -28,15 +28,6 @@ internal static class OperatorCalls
     public static ValueTask<CheckpointDescriptor> DescriptorAsync(this ICheckpoint checkpoint, CancellationToken cancel = default) =>
         ((SessionCheckpoint)checkpoint).DescriptorAsync(cancel);
 
-    /// <returns>False also when there is no such section.</returns>
-    /// <inheritdoc cref="DescriptorAsync"/>
-    public static async Task<bool> IsEphemeralAsync(this CheckpointClient client, ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
-    {
-        var question = new SessionProtocol.FindOwner(((SessionCheckpoint)checkpoint).Id, id);
-        var answer = await client.Calls.TryCallAsync(question, cancel, AisStatus.BadOperation).ConfigureAwait(false);
-        return answer.Status is not (AisStatus.BadOperation or AisStatus.NotExist) && CallDoor.OkOrThrow(answer).Status == AisStatus.Ok;
-    }
-
     /// <inheritdoc cref="DescriptorAsync"/>
     public static IAsyncEnumerable<SectionDescriptor> DescriptorsAsync(
         this ICheckpoint checkpoint, SectionsChosen chosen = SectionsChosen.Any, DateTimeOffset? time = null, CancellationToken cancel = default) =>

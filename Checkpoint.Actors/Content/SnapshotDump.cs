@@ -26,9 +26,6 @@ public sealed class SnapshotDump(IncarnationState state, IReadOnlyList<PartSnaps
 
     public bool IsDone => _part == parts.Count;
 
-    /// <summary>A chunk so far has had a <see cref="StoreDumpRecord.LargeSection"/>.</summary>
-    public bool HasLargeSection { get; private set; }
-
     public ReadOnlyMemory<byte> Next()
     {
         var bytes = parts is [var only] ? Math.Min(only.LiveBytes, ChunkBytes) : ChunkBytes + ContentLimits.PageSizeBytes;
@@ -81,7 +78,6 @@ public sealed class SnapshotDump(IncarnationState state, IReadOnlyList<PartSnaps
         }
 
         var isLarge = section.Size > ContentLimits.SectionSizeMaxBytes;
-        HasLargeSection |= isLarge;
         if (_page == 0 && isLarge)
         {
             to.U32(sizeof(byte) + sizeof(long));

@@ -85,13 +85,6 @@ internal sealed class SnapshotReader : ReceiveActor, IWithTimers
     private void SendNext(ulong number, SnapshotDump dump)
     {
         var chunk = dump.Next();
-        if (dump.HasLargeSection && !_order!.ReadsLargeSections)
-        {
-            Answer(number, AisStatus.NotSupported, "it has a Redis key above 64 MiB, which only a command line from release 0.7 on can export");
-            Release();
-            return;
-        }
-
         Answer(number, AisStatus.Ok, null, new SessionProtocol.SnapshotChunk(chunk, dump.IsDone));
         if (dump.IsDone)
             Release();
@@ -113,8 +106,7 @@ internal sealed class SnapshotReader : ReceiveActor, IWithTimers
         _dump = null;
     }
 
-    internal sealed record Order(ulong Number, SessionProtocol.ReadSnapshot Read, long Deadline, bool ReadsLargeSections)
-        : INoSerializationVerificationNeeded;
+    internal sealed record Order(ulong Number, SessionProtocol.ReadSnapshot Read, long Deadline) : INoSerializationVerificationNeeded;
 
     internal sealed record Done(ulong Number, AisStatus Status, string? Reason, SessionProtocol.Result? Body) : INoSerializationVerificationNeeded;
 

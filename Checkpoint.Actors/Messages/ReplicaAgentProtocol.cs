@@ -60,8 +60,6 @@ public static class ReplicaAgentProtocol
             ContentOp.Transaction { RetryTime: > 0 } => ProtocolFor.LongTransactions,
             ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,
             ContentOp.Transaction { Messages.Count: > 0 } => ProtocolFor.Collections,
-            ContentOp.CreateSection create => RedisKeys.ProtocolOf(create.Tag.Type, create.Data.Span),
-            ContentOp.Set set => RedisKeys.ProtocolOf(set.Tag.Type, set.Data.Span),
             ContentOp.Patch { TruncatedSize: not null } => ProtocolFor.Compaction,
             ContentOp.Patch patch when patch.Elements.Any(static element => !element.Range.IsWithin(RedisKeys.ValueMaxBytes)) =>
                 ProtocolFor.LargeCollections,

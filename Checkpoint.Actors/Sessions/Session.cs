@@ -48,14 +48,6 @@ public sealed class Session : ReceiveActor
     private bool _isAdmitted;
     private View? _viewTold;
 
-    /// <summary>Only a client that can read export format 3 asks which checkpoints need it.</summary>
-    private bool _knowsExportVersion3;
-
-    /// <summary>
-    /// Null unless the client has asked for the checkpoints with Redis keys, and not for those that need export format 3.
-    /// </summary>
-    private OlderDump? _olderDump;
-
     public Session(SessionSetup setup)
     {
         _setup = setup;
@@ -104,7 +96,6 @@ public sealed class Session : ReceiveActor
         Receive<SnapshotReader.Done>(done => Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects)));
         Receive<Stale.StaleReader.Done>(done =>
             Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects, done.ErroneousIndex)));
-        Receive<Rewritten>(OnRewritten);
         Receive<Tick>(_ => OnTick());
         Receive<Stays>(_ => OnStays());
     }
@@ -216,8 +207,6 @@ public sealed class Session : ReceiveActor
         {
             if (!_isAdmitted && message is SessionProtocol.Request)
                 throw new WireFormatException("a request came before its relay was a member");
-            if (_olderDump is not null && message is SessionProtocol.Request request)
-                TellOlderDump(_olderDump, request);
             var now = new SessionNow(_lastHeard);
             _state.Receive(message, now, _effects);
             PerformAll(now);
@@ -228,36 +217,6 @@ public sealed class Session : ReceiveActor
         {
             CutOff(wrong);
         }
-    }
-
-    private void TellOlderDump(OlderDump dump, SessionProtocol.Request request)
-    {
-        dump.OnRequest(request);
-
-        // The link would answer the reads of this handle by itself.
-        if (request.Command is SessionProtocol.Scan scan)
-            _link?.Direct?.Remove(scan.Handle);
-    }
-
-    private void Send(SessionProtocol.IMessage message)
-    {
-        if (message is not SessionProtocol.Answer stored || _olderDump?.OnAnswer(stored) is not { } rewrite)
-        {
-            _link?.Send(message);
-            return;
-        }
-
-        Task.Run(rewrite).PipeTo(
-            Self,
-            success: answer => new Rewritten(stored, answer),
-            failure: cause => new Rewritten(stored, new(stored.Id, AisStatus.Library, $"a Redis key cannot be decoded: {cause.Message}")));
-    }
-
-    private void OnRewritten(Rewritten done)
-    {
-        _room.Answers.Release(SessionRoom.BytesOf(done.Stored));
-        var refusal = _room.Answers.Reserve(SessionRoom.BytesOf(done.Answer));
-        _link?.Send(refusal is null ? done.Answer : new(done.Answer.Id, AisStatus.NoMemory, refusal));
     }
 
     /// <summary>
@@ -419,7 +378,7 @@ public sealed class Session : ReceiveActor
             case SessionEffect.ToClient send:
                 if (send.Message is SessionProtocol.Answer answer)
                     Answered(answer, send.Call, now);
-                Send(send.Message);
+                _link?.Send(send.Message);
                 break;
             case SessionEffect.ToAgent ask:
                 _setup.Node.Agent.Tell(ask.Command, Self);
@@ -450,16 +409,13 @@ public sealed class Session : ReceiveActor
                 break;
             case SessionEffect.Administer { Command: SessionProtocol.ReadSnapshot read } order:
                 _snapshots ??= Context.ActorOf(SnapshotReader.Props(_setup.Node));
-                _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline, _knowsExportVersion3));
+                _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline));
                 break;
             case SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order:
                 _staleReads ??= Context.ActorOf(Stale.StaleReader.Props(_setup.Node, _room.Answers));
                 _staleReads.Tell(new Stale.StaleReader.Order(order.Number, read, order.Deadline));
                 break;
             case SessionEffect.Administer order:
-                _knowsExportVersion3 |= order.Command is SessionProtocol.ListVersion3Checkpoints;
-                if (order.Command is SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints)
-                    _olderDump = _knowsExportVersion3 ? null : new();
                 Context.ActorOf(Administration.Props(_setup, order, Self));
                 break;
             case SessionEffect.Disconnect lost:
@@ -527,6 +483,4 @@ public sealed class Session : ReceiveActor
     {
         public static readonly Tick Instance = new();
     }
-
-    private sealed record Rewritten(SessionProtocol.Answer Stored, SessionProtocol.Answer Answer) : INoSerializationVerificationNeeded;
 }

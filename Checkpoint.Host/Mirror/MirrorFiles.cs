@@ -87,7 +87,7 @@ internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<s
 
     private static void Write(IReadOnlyList<SavedCheckpoint> checkpoints, Stream file)
     {
-        using var writer = new ExportWriter(file) { Seekable = file };
+        using var writer = new ExportWriter(file);
         var copy = new DumpCopy(writer, _ => true);
         foreach (var checkpoint in checkpoints)
         {

@@ -30,8 +30,6 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
 
     public TimeProvider Clock => node.Services.Clock;
 
-    public int Protocol => node.Services.Machine!.Protocol;
-
     public long InFlightMaxBytes => configuration.Node.Sessions.InFlightBytesMax;
 
     public long MemoryMaxBytes => configuration.Node.Machine.BytesMax;

@@ -34,12 +34,6 @@ public static class StoreDump
             // A crash may leave two linked checkpoints of one name. The later one replaced the other.
             var newest = linked.GroupBy(checkpoint => checkpoint.State.Name)
                 .Select(sameName => sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!).ToList();
-            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.HasHadTags()))
-                WriteName(StoreDumpRecord.TaggedCheckpoint, checkpoint.State.Name, buffered);
-            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.Table.ExportVersion3Count > 0))
-                WriteName(StoreDumpRecord.Version3Checkpoint, checkpoint.State.Name, buffered);
-            foreach (var checkpoint in newest.Where(checkpoint => checkpoint.State.Raised is not null))
-                WriteName(StoreDumpRecord.RaisedCheckpoint, checkpoint.State.Name, buffered);
             foreach (var checkpoint in newest)
                 Write(checkpoint, buffered);
             return null;
@@ -70,16 +64,6 @@ public static class StoreDump
         {
             return failure.HResult == Locked;
         }
-    }
-
-    private static void WriteName(StoreDumpRecord kind, CheckpointName name, Stream output)
-    {
-        var record = new WireWriter();
-        record.U32(0);
-        record.U8((byte)kind);
-        record.Name(name);
-        record.PatchU32(0, (uint)(record.Length - sizeof(uint)));
-        output.Write(record.Written.Span);
     }
 
     private static void Write(StoredCheckpoint checkpoint, Stream output)

@@ -58,27 +58,6 @@ public sealed class ExpectTests
         Assert.Contains($"({kind}): the danger", refused.Error, StringComparison.Ordinal);
     }
 
-    [Theory(DisplayName = "Through a host of release 0.3, hosts are judged by a comparison of replicas and by the lag of the store")]
-    [InlineData("node1 node2", null, "2", ExitCode.Ok)]
-    [InlineData("node1", null, "2", ExitCode.HostsMissing)]
-    [InlineData("node1", 0L, "1", ExitCode.Ok)]
-    [InlineData("node1", long.MaxValue, "1", ExitCode.HostsMissing)]
-    [Trait("Category", "Long")]
-    public async Task Previous_release(string holders, long? lag, string expected, int exitCode)
-    {
-        await using var host = new FakeGateway(request =>
-            request.Command is GetNodeHosts ? null : [new Answer(request.Id, AisStatus.Ok, Body: Old(request.Command))]);
-
-        Assert.Equal(exitCode, (await CliRun.OfAsync("status", "--expect", expected, "--socket", host.Path)).ExitCode);
-
-        Result? Old(Command command) => command switch
-        {
-            CompareReplicas => new ReplicasCompared(1, [.. holders.Split(' ').Select(node => new ComparedReplica(node, 1, 1, "0a"))]),
-            GetNodeStore when lag is { } age => new NodeStore("/store", new(1, 1, age, false, 0), SaveLevel.Memory),
-            _ => Whole(command),
-        };
-    }
-
     private static Result? Whole(Command command) => command switch
     {
         GetNodeStatus => Reachable,

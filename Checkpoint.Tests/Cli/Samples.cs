@@ -69,6 +69,10 @@ internal static class Samples
         SessionProtocol.GetNodeHosts => new SessionProtocol.NodeHosts(
             4, [new(FakeGateway.Host, new("0.4.0", 4, 5), HostReadiness.Ready), new(Other, HostRelease.Implied, HostReadiness.Ready)]),
         SessionProtocol.GetNodeRelays => new SessionProtocol.NodeRelays(null, []),
+        SessionProtocol.GetNodeRedis => new SessionProtocol.NodeRedis([], []),
+        SessionProtocol.GetNodeDelays => new SessionProtocol.NodeDelays([]),
+        MirrorProtocol.GetMirrors => new MirrorProtocol.NodeMirrors(Guid.Empty, 0, 0, []),
+        SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints => new SessionProtocol.CheckpointList([]),
         SessionProtocol.GetNodeLoss => new SessionProtocol.NodeLoss(null),
         SessionProtocol.GetNodeStore => new SessionProtocol.NodeStore("", null, SaveLevel.Memory),
         SessionProtocol.GetTakeovers => new SessionProtocol.Takeovers(

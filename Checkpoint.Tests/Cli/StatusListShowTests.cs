@@ -119,22 +119,6 @@ public sealed class StatusListShowTests
         Assert.DoesNotContain("RLIMIT_NOFILE", run.Out, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "status of a host that is older than the question for its links shows all else, and says in JSON that they are not known")]
-    public async Task Older_host()
-    {
-        await using var host = new FakeGateway(request => request.Command is SessionProtocol.GetNodeLinks
-            ? null
-            : [new SessionProtocol.Answer(request.Id, AisStatus.Ok, Body: Samples.Answer(request.Command))]);
-
-        var text = await CliRun.OfAsync("status", "--socket", host.Path);
-        var json = await CliRun.OfAsync("status", "--json", "--socket", host.Path);
-
-        Assert.DoesNotContain("LINK TO", text.Out, StringComparison.Ordinal);
-        Assert.Contains("worker 12", text.Out, StringComparison.Ordinal);
-        Assert.Contains("\"links\": null", json.Out, StringComparison.Ordinal);
-        Assert.Equal((ExitCode.Ok, ExitCode.Ok), (text.ExitCode, json.ExitCode));
-    }
-
     [Fact(DisplayName = "status --takeovers shows how long each step took after a host had gone, as text and as JSON")]
     public async Task Takeovers()
     {
@@ -260,6 +244,9 @@ public sealed class StatusListShowTests
               ],
               "relay": null,
               "relays": [],
+              "notMirrored": 0,
+              "mirrors": [],
+              "redisUsers": [],
               "sessions": [
                 {
                   "session": "00000001000000000000000000000000",
@@ -308,14 +295,18 @@ public sealed class StatusListShowTests
     [Fact(DisplayName = "status still shows the view of a host that does not serve and refuses the list")]
     public async Task Status_without_list()
     {
-        await using var host = new FakeGateway(request => request.Command is SessionProtocol.GetNodeStatus
-            ? [new SessionProtocol.Answer(request.Id, AisStatus.Ok, Body: Samples.Status with { Serving = false })]
-            : [new SessionProtocol.Answer(request.Id, AisStatus.Unavailable, "no lease")]);
+        await using var host = new FakeGateway(request => request.Command switch
+        {
+            SessionProtocol.GetNodeStatus =>
+                [new SessionProtocol.Answer(request.Id, AisStatus.Ok, Body: Samples.Status with { Serving = false })],
+            SessionProtocol.ListCheckpoints => [new SessionProtocol.Answer(request.Id, AisStatus.Unavailable, "no lease")],
+            var other => [new SessionProtocol.Answer(request.Id, AisStatus.Ok, Body: Samples.Answer(other))],
+        });
 
         var run = await CliRun.OfAsync("status", "--socket", host.Path);
 
         Assert.Equal(ExitCode.NotServing, run.ExitCode);
-        Assert.StartsWith("view 3, not serving, 2 hosts;", run.Out);
+        Assert.StartsWith("view 3, not serving, 1 of 3 hosts;", run.Out);
     }
 
     [Fact(DisplayName = "status of the last of three hosts says whom to start again")]

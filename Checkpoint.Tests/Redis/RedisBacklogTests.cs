@@ -1,4 +1,5 @@
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
 
 namespace Checkpoint.Tests.Redis;
@@ -8,16 +9,11 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
 {
     private static readonly string Mebibyte = new('j', (1 << 20) - 100);
 
-    [Fact(DisplayName = "A list ends at 64 MiB before the upgrade and at three quarters of the memory after it, with an alarm while it is nearly full")]
+    [Fact(DisplayName = "A list ends at three quarters of the memory, with an alarm while it is nearly full")]
     [Trait("Category", "Long")]
     public async Task Limit_of_a_key()
     {
-        Host.Protocol = ProtocolFor.LargeCollections - 1;
         Host.MemoryMaxBytes = 100 << 20;
-        Assert.StartsWith("OOM a key may take 64 MiB", await PushUntilRefusedAsync());
-        Assert.Contains("checkpoint upgrade", Assert.Single(await AlarmsAsync()).Advice);
-
-        Host.Protocol = ProtocolFor.LargeCollections;
         Assert.StartsWith("OOM a key may take 75 MiB", await PushUntilRefusedAsync());
         Assert.StartsWith("one key of the Redis database zero takes 74 of 75 MiB", Assert.Single(await AlarmsAsync()).What);
         Assert.Matches("^-OOM a key may take 64 MiB .*-OOM .*; :1; :74$", await Client.SayAsync("RENAME q r; COPY q r; EXPIRE q 99; LLEN q"));
@@ -48,32 +44,30 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
     [Fact(DisplayName = "Full hosts refuse a rebuild but no pop, and the pages are given back later")]
     public async Task Pops_on_full_hosts()
     {
-        Host.Protocol = ProtocolFor.Compaction - 1;
-        await PushAsync(5000, bytes: 300);
+        await PushAsync(400, bytes: 300);
         Host.Commits.Clear();
-        Host.CommitMaxBytes = 50_000;
+        Host.CommitMaxBytes = 30_000;
 
-        for (var pop = 0; pop < 47; pop++)
-            Assert.Equal(100, (await Client.CallAsync("LPOP", "q", "100")).Items?.Count);
+        for (var pop = 0; pop < 35; pop++)
+            Assert.Equal(10, (await Client.CallAsync("LPOP", "q", "10")).Items?.Count);
 
         Assert.Single(Host.Commits, commit => commit.DataBytes > Host.CommitMaxBytes);
         await Cluster.AdvanceAsync(TimeSpan.FromSeconds(10));
-        await Client.SayAsync("LPOP q 200");
-        Assert.InRange(Cluster.Content["zero"].Usage.Bytes, 30_000, 50_000);
+        await Client.SayAsync("LPOP q 10");
+        Assert.InRange(Cluster.Content["zero"].Usage.Bytes, 12_000, 30_000);
     }
 
     [Fact(DisplayName = "A host without its own replica looks up a chain of free pages, and a long range")]
     public async Task Chain_is_looked_up()
     {
-        Host.Protocol = ProtocolFor.Compaction - 1;
-        await PushAsync(2000, bytes: 4000);
-        await Client.SayAsync("LTRIM q 800 -1");
+        await Client.SayAsync("SET other 1");
+        Cluster.Content["zero"].Execute(new SessionProtocol.Change(0, new ContentOp.Transaction([], [ListWithChain()])));
         var size = await Client.SayAsync("MEMORY USAGE q");
         Host.IsQuarantined = true;
 
-        await PushAsync(700, bytes: 4000);
+        await PushAsync(500, bytes: 4000);
 
-        Assert.Equal($"{size}; :1900", await Client.SayAsync("MEMORY USAGE q; LLEN q"));
+        Assert.Equal($"{size}; :4380", await Client.SayAsync("MEMORY USAGE q; LLEN q"));
         Assert.Equal(200, (await Client.CallAsync("LRANGE", "q", "0", "199")).Items?.Count);
     }
 
@@ -115,16 +109,13 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
         Assert.StartsWith("-OOM the script needs more", await Client.SayAsync("EVAL return(('x'):rep(5e6)) 0"));
     }
 
-    [Fact(DisplayName = "A command may name more than 262,144 keys after the upgrade, also if it needs a lookup")]
+    [Fact(DisplayName = "A command may name more than 262,144 keys, also if it needs a lookup")]
     [Trait("Category", "Release")]
     public async Task Many_absent_keys()
     {
         string[] drain = ["EVAL", "for job = 1, 270000 do redis.call('exists', job) end return 1", "0"];
         Host.IsAlwaysPending = true;
         Assert.Equal(":1", $"{await Client.CallAsync(drain)}");
-
-        Host.Protocol = ProtocolFor.LongTransactions - 1;
-        Assert.StartsWith("OOM a command, script or transaction may use 262144 keys", (await Client.CallAsync(drain)).Text);
     }
 
     [Fact(DisplayName = "A read that passes the limit on bytes with a key that it has not looked up gets OOM")]
@@ -171,6 +162,25 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
             var reply = await Client.CallAsync(["EVAL", "return redis.pcall(unpack(ARGV))", "0", .. words]);
             Assert.DoesNotMatch("from script|nothing was applied", $"{command.Name}: {reply}");
         }
+    }
+
+    /// <summary>A list with more free pages than its header can name, and too few for a compaction.</summary>
+    private static ContentOp.Set ListWithChain()
+    {
+        var list = (ElementList)CollectionValue.Empty(KeyType.List);
+        for (var job = 0; job < 4400; job++)
+            list.Insert(job, new byte[4000]);
+        var (type, encoded) = list.Encode();
+        var pages = encoded.ToArray();
+        for (var step = 0; step < 52; step++)
+        {
+            list = (ElementList)CollectionValue.Open(type, pages);
+            list.RemoveRange(0, 10);
+            list.ToPatch().ForEach(write => write.Data.CopyTo(pages.AsMemory((int)write.Offset)));
+        }
+
+        Assert.Equal((byte)TreeVersion.Second, pages[0]);
+        return new("q", pages, AisTime.End) { Tag = new(type, SectionTag.New) };
     }
 
     private async Task<List<Alarm>> AlarmsAsync()

@@ -129,19 +129,6 @@ public sealed class RedisBlockingTests : IAsyncLifetime
         Assert.Equal(["default blpop 2"], _cluster.Refusals);
     }
 
-    [Fact(DisplayName = "Before protocol 7 a list can be waited for, and a stream is refused with the advice to upgrade")]
-    public async Task Before_the_upgrade()
-    {
-        _cluster.Hosts[0].Protocol = ProtocolFor.Streams - 1;
-        await BlockAsync("BLPOP jobs 0");
-
-        Assert.Equal(
-            "-ERR streams need host protocol 7: upgrade every host, then run 'checkpoint upgrade'; :1",
-            await _neighbor.SayAsync("XADD s * f v; RPUSH jobs job"));
-
-        Assert.Equal("*[$jobs, $job]", await _worker.ReadAsync(1));
-    }
-
     [Fact(DisplayName = "A new id is above the last one of the stream, whatever the clock says and whatever was deleted")]
     public async Task Rising_ids()
     {

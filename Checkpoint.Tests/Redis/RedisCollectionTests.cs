@@ -176,24 +176,16 @@ public sealed class RedisCollectionTests() : ConnectedRedisTests(size: 2)
         Assert.Equal(facts, await Client.SayAsync("TTL key; CHECKPOINT.FENCE key"));
     }
 
-    [Fact(DisplayName = "At protocol 5 a large hash stays as release 0.4 stores it, and what is new is refused; afterwards that hash gets pages")]
-    public async Task Protocol_5()
+    [Fact(DisplayName = "A large hash that release 0.4 has stored flat is read, and gets pages with its next change")]
+    public async Task Large_flat_hash()
     {
-        Cluster.Hosts[0].Protocol = 5;
-        await FillAsync("HSET", 5000);
-        var expected = new WireWriter();
-        foreach (var text in new[] { "f", "v" })
-            expected.Bytes(System.Text.Encoding.ASCII.GetBytes(text));
-        await Client.SayAsync("HSET small f v");
+        var flat = new WireWriter();
+        foreach (var number in Enumerable.Range(0, 5000).Select(number => System.Text.Encoding.ASCII.GetBytes($"{number}")))
+            new TreeEntry(number, number).Write(flat);
+        await Client.SayAsync("SET other 1");
+        var stored = new ContentOp.Set("key", flat.Written, AisTime.End) { Tag = new((byte)KeyType.Hash, SectionTag.New) };
+        Cluster.Content["zero"].Execute(new SessionProtocol.Change(0, new ContentOp.Transaction([], [stored])));
 
-        Assert.All(
-            await Client.PipelineAsync(["SADD", "s", "m"], ["ZADD", "z", "1", "m"], ["LPUSH", "l", "m"], ["PUBLISH", "c", "m"]),
-            reply => Assert.Contains("checkpoint upgrade", reply.Text));
-        var changes = Cluster.Hosts[0].Commits.SelectMany(commit => commit.Changes).Select(Assert.IsType<ContentOp.Set>).ToList();
-        Assert.All(changes, change => Assert.Equal((byte)KeyType.Hash, change.Tag.Type));
-        Assert.Equal(expected.Written.ToArray(), changes[^1].Data.ToArray());
-
-        Cluster.Hosts[0].Protocol = 6;
         Assert.Equal(":1; :5001; $4999", await Client.SayAsync("HSET key new 1; HLEN key; HGET key 4999"));
         await Client.SayAsync("HSET key newer 1");
         Assert.IsType<ContentOp.Patch>(Cluster.Hosts[0].Commits.Last().Changes.Single());

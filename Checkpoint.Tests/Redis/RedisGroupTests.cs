@@ -7,17 +7,12 @@ namespace Checkpoint.Tests.Redis;
 /// <summary>What the comparison with Redis cannot show about consumer groups.</summary>
 public sealed class RedisGroupTests : ConnectedRedisTests
 {
-    [Fact(DisplayName = "Before the upgrade, groups are refused and a stream keeps its format")]
-    public async Task Upgrade()
+    [Fact(DisplayName = "The preview of a stream shows its entries, and not the records of its groups")]
+    public async Task Preview()
     {
-        Cluster.Hosts[0].Protocol = ProtocolFor.ConsumerGroups - 1;
-        Assert.Contains("checkpoint upgrade", await Client.SayAsync("XADD s 1 f v; XADD s 2 f v; XDEL s 1; XGROUP CREATE s g 0"));
-        Assert.Equal(ProtocolFor.Streams, RedisKeys.ProtocolOf((byte)KeyType.Stream, Stored().Span));
-
-        Cluster.Hosts[0].Protocol = ProtocolFor.ConsumerGroups;
+        await Client.SayAsync("XADD s 1 f v; XADD s 2 f v; XDEL s 1");
 
         Assert.Contains("2-0", await Client.SayAsync("XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >"));
-        Assert.Equal(ProtocolFor.ConsumerGroups, RedisKeys.ProtocolOf((byte)KeyType.Stream, Stored().Span));
         var preview = CollectionPreview.Of((byte)KeyType.Stream, Stored().Length, (offset, length) => Stored().Slice((int)offset, length), 0);
         Assert.Equal(["2-0", "f: v"], Assert.Single(preview.Rows));
 

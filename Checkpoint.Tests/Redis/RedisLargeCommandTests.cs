@@ -72,15 +72,4 @@ public sealed class RedisLargeCommandTests() : ConnectedRedisTests(
         Assert.True((await invalidating).IsNil);
         Assert.Equal([(true, false), (true, true)], Cluster.Hosts[0].Commits.Select(commit => (commit.AsksPriority, commit.IsEmpty)));
     }
-
-    [Fact(DisplayName = "Before protocol 7 a command on more than 10,240 keys is refused, with the advice to upgrade")]
-    public async Task Before_the_upgrade()
-    {
-        Cluster.Hosts[0].Protocol = ProtocolFor.LargeTransactions - 1;
-        var keys = await FillAsync(Client, 10_241);
-
-        Assert.Matches("10240 keys.*checkpoint upgrade.*nothing was applied", (await Client.CallAsync(["DEL", .. keys])).Text);
-
-        Assert.Equal(10_240, (await Client.CallAsync(["DEL", .. keys[1..]])).Number);
-    }
 }

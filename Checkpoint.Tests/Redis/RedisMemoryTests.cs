@@ -175,24 +175,20 @@ public sealed class RedisMemoryTests : IDisposable
         Assert.Equal("+OK", await client.SayAsync($"LSET key 5 {new string('v', 5000)}"));
     }
 
-    [Theory(DisplayName = "No command writes a users file that release 0.4 cannot read, unless the cluster has protocol 6")]
-    [InlineData("limit zero 1MiB", 5, "needs host protocol 6")]
-    [InlineData("limit zero 1MiB", 0, "no host could be asked")]
-    [InlineData("limit zero 1MiB", 6, "")]
-    [InlineData("set default --new-password --keep-old-password", 5, "needs host protocol 6")]
-    [InlineData("set default --new-password --keep-old-password", 6, "")]
-    [InlineData("limit absent 1MiB", 6, "may write absent")]
-    [InlineData("limit zero 100", 6, "at least 64 KiB")]
-    [InlineData("limit zero none --cache", 6, "a cache needs a limit")]
-    public async Task Protocol(string command, int protocol, string error)
+    [Theory(DisplayName = "A limit is written without asking a host, unless it is wrong")]
+    [InlineData("zero 1MiB", "")]
+    [InlineData("zero 1MiB --force", "")]
+    [InlineData("absent 1MiB", "may write absent")]
+    [InlineData("zero 100", "at least 64 KiB")]
+    [InlineData("zero none --cache", "a cache needs a limit")]
+    public async Task Limit_command(string arguments, string error)
     {
-        await using var host = FakeGateway.Answering(_ => new SessionProtocol.NodeHosts(protocol, []));
-        var words = command.Split(' ');
+        var isValid = error == "";
 
-        var run = await CliRun.OfAsync(["users", words[0], _cluster.Users, .. words[1..], "--socket", protocol == 0 ? $"{host.Path}.not" : host.Path]);
+        var run = await CliRun.OfAsync(["users", "limit", _cluster.Users, .. arguments.Split(' ')]);
 
         Assert.Contains(error, run.Error);
-        Assert.Equal((error == "", error == "", error == ""), (run.ExitCode == 0, run.Error == "", UsersFile.Read(_cluster.Users).NeedsProtocol6));
+        Assert.Equal((isValid, isValid, isValid), (run.ExitCode == 0, run.Error == "", UsersFile.Read(_cluster.Users).Limits.Count == 1));
     }
 
     private static Task<List<RespValue>> WriteAsync(RespClient client, int first, int count, string value) =>

@@ -1,6 +1,3 @@
-using Checkpoint.Protocol;
-using Checkpoint.Tests.Processes;
-using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Tests.Redis;
 
@@ -28,22 +25,5 @@ public sealed class RedisRestoreSpecs
         Assert.Equal("lost", await cluster.RunAsync("get", "zero", "key"));
         Assert.Equal("newer", await cluster.RunAsync("get", "one", "key"));
         Assert.Equal("older", await cluster.RunAsync("get", "copy", "key"));
-    }
-
-    [Fact(DisplayName = "A key above 64 MiB is refused to a command line that could not read it")]
-    public async Task Old_export()
-    {
-        await using var cluster = new RedisCluster(1);
-        await cluster.StartAsync(0);
-        using var client = await cluster.ConnectAsync();
-        for (var count = 0; count < 66; count++)
-            await client.CallAsync("RPUSH", "jobs", new string('x', 1 << 20));
-        await using var old = await SocketClient.ConnectAsync(cluster.Hosts);
-        var list = Assert.IsType<CheckpointList>((await old.OkAsync(new ListCheckpoints())).Body);
-
-        var answer = await old.AskAsync(new ReadSnapshot(list.Rows.Single().Incarnation, 0, Synchronizes: false));
-
-        Assert.Equal(AisStatus.NotSupported, answer.Status);
-        await cluster.RunAsync("export", Path.Combine(cluster.Hosts.Directory, "backup"));
     }
 }

@@ -109,7 +109,7 @@ public sealed class RedisUserTests : IDisposable
     {
         using var old = await _cluster.ConnectAsync();
 
-        var begun = await CliRun.OfAsync("users", "set", _cluster.Users, "default", "--new-password", "--keep-old-password", "--force");
+        var begun = await CliRun.OfAsync("users", "set", _cluster.Users, "default", "--new-password", "--keep-old-password");
 
         Assert.Contains("(the old password works too)", begun.Out);
         using var renewed = await RespClient.ConnectAsync(_cluster.Ports[0], begun.Out.Split()[^2]);

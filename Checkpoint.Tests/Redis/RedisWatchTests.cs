@@ -56,17 +56,6 @@ public sealed class RedisWatchTests() : ConnectedRedisTests(2)
         Assert.Equal("last", (await subscriber.ReadAsync()).Items![2].Text);
     }
 
-    [Fact(DisplayName = "Before the upgrade, no commit names its bookkeeping")]
-    public async Task Upgrade()
-    {
-        Host.Protocol = ProtocolFor.Bookkeeping - 1;
-
-        await Client.SayAsync($"{Stream}; WATCH s");
-        await Client.SayAsync("XACK s g 1");
-
-        Assert.DoesNotContain(Success, await Client.SayAsync(Transaction));
-    }
-
     [Fact(DisplayName = "A host remembers the bookkeeping of the keys in use, and forgets that of the others")]
     public void Limit()
     {

@@ -52,20 +52,6 @@ public sealed class SubscriberCountTests : IDisposable
         await UntilAsync("301", async () => $"{(await publisher.CallAsync("PUBSUB", "CHANNELS")).Items!.Count}");
     }
 
-    [Fact(DisplayName = "Before protocol 7 a host counts only its own subscribers, and after the upgrade the earlier ones too")]
-    public async Task Upgrade()
-    {
-        using var publisher = await _cluster.ConnectAsync(0);
-        using var subscriber = await _cluster.ConnectAsync(1);
-        _cluster.Hosts[1].Protocol = ProtocolFor.SubscriberCounts - 1;
-
-        await subscriber.SayAsync("SUBSCRIBE news");
-        Assert.Equal(":0", await publisher.SayAsync("PUBLISH news a"));
-        _cluster.Hosts[1].Protocol = ProtocolFor.SubscriberCounts;
-
-        await UntilAsync(":1", () => publisher.SayAsync("PUBLISH news a"));
-    }
-
     [Fact(DisplayName = "RESET ends the subscriptions, the transaction and the login, and WAIT counts the other hosts")]
     public async Task Reset()
     {

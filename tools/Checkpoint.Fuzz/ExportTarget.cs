@@ -29,7 +29,6 @@ public sealed class ExportTarget : Target
             FileOf(file =>
             {
                 file.Section("a", 5, [1, 2]);
-                file.Changed(["a"]);
                 file.Checkpoint("plain", RedisKeys.Attributes, 0);
             }),
             FileOf(file =>
@@ -59,7 +58,7 @@ public sealed class ExportTarget : Target
     private static byte[] FileOf(Action<ExportWriter> write)
     {
         using var bytes = new MemoryStream();
-        using var file = new ExportWriter(bytes) { HasRaisedLimits = true };
+        using var file = new ExportWriter(bytes);
         file.Checkpoint("raised", RedisKeys.Attributes, AisTime.End, LimitSet.Of(RedisKeys.Attributes with { MaxSections = 5 }));
         write(file);
         file.Finish();

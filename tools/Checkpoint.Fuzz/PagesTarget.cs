@@ -4,7 +4,7 @@ namespace Checkpoint.Fuzz;
 public sealed class PagesTarget : ValueTarget
 {
     private static readonly string Padding = new('x', 300);
-    private static readonly string[] Common = ["compact", "copy k c", "preview", "dump", "memory usage k"];
+    private static readonly string[] Common = ["compact", "copy k c", "preview", "memory usage k"];
 
     public override IReadOnlySet<string> Files { get; } = new HashSet<string>
     {

@@ -9,7 +9,7 @@ public sealed class StreamTarget : ValueTarget
         "xpending k g - + 10 b", "xclaim k g a 0 4 5 force", "xautoclaim k g c 0 0", "xinfo stream k full", "xinfo groups k",
         "xinfo consumers k g", "xgroup destroy k g", "xgroup delconsumer k g b", "xgroup create k n $", "xgroup setid k h 1",
         "xadd k * f v", "xdel k 5", "xtrim k maxlen 1", "xtrim k minid 4", "xrange k - +", "xrevrange k + - count 2", "xinfo stream k",
-        "xsetid k 9999", "copy k c", "compact", "preview", "dump",
+        "xsetid k 9999", "copy k c", "compact", "preview",
     ];
 
     public override IReadOnlySet<string> Files { get; } = new HashSet<string>

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Checkpoint.Actors.Export;
 using Checkpoint.Protocol;
 using Checkpoint.Protocol.Collections;
 
@@ -56,8 +55,6 @@ public abstract class ValueTarget : Target
     {
         if (command == "preview")
             CollectionPreview.Of(type, value.Length, (offset, length) => value.AsMemory((int)offset, length), first: 3);
-        else if (command == "dump")
-            OlderDump.InOldestEncoding(type, value);
         else
             table.Run(command);
     }

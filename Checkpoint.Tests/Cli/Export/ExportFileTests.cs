@@ -24,13 +24,10 @@ public sealed class ExportFileTests
         new ExportRecord.Checkpoint(new CheckpointName("other"), Samples.Attributes, 0),
     ];
 
-    [Fact(DisplayName = "What was written is read again")]
-    public void Round_trip()
+    [Fact(DisplayName = "A file of the first version is read")]
+    public void First_version()
     {
-        using var file = new TemporaryFile();
-        Write(file.Path);
-
-        using var stream = File.OpenRead(file.Path);
+        using var stream = new MemoryStream(Convert.FromHexString(Old));
         using var reader = new ExportReader(stream);
         Assert.Equal(Records.Select(Describe), reader.Records().Select(Describe));
     }
@@ -38,9 +35,7 @@ public sealed class ExportFileTests
     [Fact(DisplayName = "A file with any byte changed, cut off anywhere or with a byte too many is refused")]
     public void Damaged()
     {
-        using var file = new TemporaryFile();
-        Write(file.Path);
-        var whole = File.ReadAllBytes(file.Path);
+        var whole = Convert.FromHexString(Old);
 
         for (var at = 0; at < whole.Length; at++)
         {
@@ -54,53 +49,33 @@ public sealed class ExportFileTests
         Assert.Equal(2, ImportPlan.Of(new MemoryStream(whole)).Count);
     }
 
-    [Fact(DisplayName = "The bytes are those of the first version")]
+    [Fact(DisplayName = "A file has version 4, and kind 5 for a Redis key of any encoding")]
     public void Golden()
     {
-        using var file = new TemporaryFile();
-        Write(file.Path);
+        using var file = new MemoryStream();
+        using var writer = new ExportWriter(file);
 
-        Assert.Equal(Old, Convert.ToHexStringLower(File.ReadAllBytes(file.Path)));
-    }
+        writer.Checkpoint(Samples.Words, Samples.Attributes, AisTime.End);
+        writer.Section(new SectionId("a"), AisTime.End, "one"u8);
+        writer.Section(new SectionId("s"), AisTime.End, [(byte)TreeVersion.Third], new((byte)KeyType.Stream + RedisKeys.Paged, 1));
+        writer.Finish();
 
-    [Theory(DisplayName = "A file's version covers all its records, and other output has the newest version that its keys can need")]
-    [InlineData(KeyType.List, TreeVersion.First, 9, 2, 4)]
-    [InlineData(KeyType.List, TreeVersion.Second, 8, 3, 3)]
-    [InlineData(KeyType.List, TreeVersion.Third, 9, 4, 4)]
-    [InlineData(KeyType.Stream, TreeVersion.First, 8, 3, 3)]
-    [InlineData(KeyType.Stream, TreeVersion.First, 7, 2, 2)]
-    public void Version(KeyType type, TreeVersion pages, int protocol, int ofFile, int ofPipe)
-    {
-        var tag = new SectionTag((byte)((byte)type + RedisKeys.Paged), 1);
-        foreach (var (isFile, version) in new[] { (true, ofFile), (false, ofPipe) })
-        {
-            using var file = new MemoryStream();
-            using var writer = new ExportWriter(file) { HasRedisKeys = true, Protocol = protocol, Seekable = isFile ? file : null };
-
-            writer.Section(new SectionId("events"), AisTime.End, [(byte)pages], tag);
-            writer.Finish();
-
-            Assert.Equal(version, file.ToArray()["CKPTEXPT".Length]);
-            Assert.Equal(protocol == 7, writer.Warning is not null);
-            using var reader = new ExportReader(new MemoryStream(file.ToArray()));
-            Assert.Equal(tag, Assert.IsType<ExportRecord.Section>(Assert.Single(reader.Records())).Tag);
-        }
-    }
-
-    [Fact(DisplayName = "An export to a pipe fails if its header has turned out too old")]
-    public void Late_key()
-    {
-        using var writer = new ExportWriter(Stream.Null);
-        writer.Section(new SectionId("first"), AisTime.End, [], new SectionTag((byte)KeyType.Text, 1));
-
-        Assert.Equal(AisStatus.TryAgain, Assert.Throws<CheckpointException>(writer.Finish).Status);
+        Assert.Equal(
+            "434b505445585054" + "0400"
+                + "01370000000500776f7264730a000000001000000000000000b864d945000000100000000004000000000000"
+                + "2000000000000000ffffffffffffff7f"
+                + "020e000000010061ffffffffffffff7f6f6e65"
+                + "0515000000150100000000000000010073ffffffffffffff7f03"
+                + "0420000000",
+            Convert.ToHexStringLower(file.ToArray().AsSpan(..^32)));
+        Assert.Equal(2, Assert.Single(ImportPlan.Of(new MemoryStream(file.ToArray()))).Sections);
     }
 
     [Fact(DisplayName = "A file with a type of key that this release does not know is refused")]
     public void Unknown_type()
     {
         using var file = new MemoryStream();
-        using var writer = new ExportWriter(file) { HasRedisKeys = true };
+        using var writer = new ExportWriter(file);
         writer.Checkpoint(Samples.Words, Samples.Attributes, AisTime.End);
         writer.Section(new SectionId("key"), AisTime.End, [], new SectionTag(15, 1));
         writer.Finish();
@@ -108,29 +83,6 @@ public sealed class ExportFileTests
         var refusal = Assert.Throws<WireFormatException>(() => ImportPlan.Of(new MemoryStream(file.ToArray())));
 
         Assert.Contains("unknown type 15", refusal.Message, StringComparison.Ordinal);
-    }
-
-    private static void Write(string path)
-    {
-        using var stream = File.Create(path);
-        using var writer = new ExportWriter(stream);
-        foreach (var record in Records)
-        {
-            switch (record)
-            {
-                case ExportRecord.Checkpoint checkpoint:
-                    writer.Checkpoint(checkpoint.Name, checkpoint.Attributes, checkpoint.Retention);
-                    break;
-                case ExportRecord.Section section:
-                    writer.Section(section.Id, section.ExpirationTime, section.Data.Span);
-                    break;
-                case ExportRecord.Changed changed:
-                    writer.Changed(changed.Ids.ToList());
-                    break;
-            }
-        }
-
-        writer.Finish();
     }
 
     private static string Describe(ExportRecord record) => record switch

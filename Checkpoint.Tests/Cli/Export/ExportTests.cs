@@ -1,68 +1,75 @@
 using Checkpoint.Cli;
 using Checkpoint.Cli.Export;
 using Checkpoint.Protocol;
+using static Checkpoint.Protocol.SessionProtocol;
+using static Checkpoint.Tests.Cli.Export.SnapshotSamples;
 
 namespace Checkpoint.Tests.Cli.Export;
 
-/// <summary>What <c>export</c> makes of updates that come while it reads: here each comes with the answer to a chosen question.</summary>
+/// <summary>How <c>export</c> gets its snapshots, also from a host that cannot give one at once.</summary>
 public sealed class ExportTests : IDisposable
 {
-    private const long Soon = 1_900_000_000_000_000_000;
-
-    private static readonly SectionId Still = new("a");
-    private static readonly SectionId Moving = new("b");
-
     private readonly TemporaryFile _file = new();
 
     public void Dispose() => _file.Dispose();
 
-    [Fact(DisplayName = "A section that is made anew while the others are read is read again, and its new expiration time with it")]
-    public async Task Made_anew()
+    [Fact(DisplayName = "A host that is catching up gives the whole export once it has the replica, and the checkpoint is not opened")]
+    public async Task Catching_up()
     {
-        await using var host = Host(2, new SessionProtocol.Changed(7, 5, [new(SectionChangeKind.Deleted, Moving, 0, 0), new(SectionChangeKind.Created, Moving, 0, 3)]));
+        var refusals = 3;
+        await using var host = HostWith(request => request.Command is ReadSnapshot && refusals-- > 0 ? Incomplete(request) : null);
 
         var run = await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
 
-        Assert.Equal((ExitCode.Ok, $"{_file.Path}: 1 checkpoints with 2 sections, 5 B\n", ""), (run.ExitCode, run.Out, run.Error));
-        using var stream = File.OpenRead(_file.Path);
-        using var reader = new ExportReader(stream);
-        Assert.Equal(["words", $"a {AisTime.End}", $"b {AisTime.End}", "changed b", $"b {Soon}"], reader.Records().Select(record => record switch
+        Assert.Equal((ExitCode.Ok, "checkpoint: note: node1 is catching up; waiting until it has copied words\n"), (run.ExitCode, run.Error));
+        AssertWhole();
+        Assert.DoesNotContain(host.Received, command => command is Open);
+    }
+
+    [Fact(DisplayName = "The wait for a host that never catches up ends with the timeout and names the cause, even with --skip-unreadable")]
+    public async Task Never_caught_up()
+    {
+        await using var host = HostWith(request => request.Command is ReadSnapshot ? Incomplete(request) : null);
+
+        var run = await CliRun.OfAsync("export", _file.Path, "--skip-unreadable", "--timeout", "2s", "--socket", host.Path);
+
+        Assert.Contains("SA_AIS_ERR_TRY_AGAIN: node1 is catching up, and has not copied words within 2", run.Error, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Of(AisStatus.TryAgain), run.ExitCode);
+        Assert.Empty(Directory.GetFiles(Path.GetDirectoryName(_file.Path)!));
+    }
+
+    [Fact(DisplayName = "A checkpoint that was deleted and created again since the listing is exported as it is now")]
+    public async Task Created_again()
+    {
+        await using var host = HostWith(request => request.Command switch
         {
-            ExportRecord.Section section => $"{section.Id} {section.ExpirationTime}",
-            ExportRecord.Changed changed => $"changed {string.Join(' ', changed.Ids)}",
-            _ => ((ExportRecord.Checkpoint)record).Name.ToString(),
-        }));
-    }
-
-    [Fact(DisplayName = "A section that is made anew as an ephemeral one while the others are read is left out")]
-    public async Task Made_anew_ephemeral()
-    {
-        var update = new SessionProtocol.Changed(7, 5, [new(SectionChangeKind.Deleted, Moving, 0, 0), new(SectionChangeKind.Created, Moving, 0, 3)]);
-        await using var host = Host(2, update, makesEphemeral: true);
+            ReadSnapshot read when read.Incarnation == Samples.Incarnation => new(request.Id, AisStatus.NotExist),
+            ShowCheckpoint => Ok(request, Samples.Detail with { Incarnation = new(Guid.NewGuid()) }),
+            _ => null,
+        });
 
         var run = await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
 
-        Assert.StartsWith($"{_file.Path}: 1 checkpoints with 1 sections", run.Out);
-        Assert.StartsWith("checkpoint: note: 1 ephemeral sections are left out", run.Error);
+        Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
+        AssertWhole();
     }
 
-    [Theory(DisplayName = "When the host had to leave out updates, a note says that the sections are not of one moment")]
-    [InlineData(2)]
-    [InlineData(3)]
-    public async Task Left_out(int question)
+    [Fact(DisplayName = "The first snapshot comes after the question without which a host of 0.9 refuses large keys")]
+    public async Task Declares_its_formats()
     {
-        await using var host = Host(question, new SessionProtocol.Gap(7, 5));
+        await using var host = HostWith(_ => null);
 
-        var run = await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
+        await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
 
-        Assert.Equal(ExitCode.Ok, run.ExitCode);
-        Assert.StartsWith("checkpoint: note: words was read in parts", run.Error);
+        Assert.Equal(
+            [typeof(ListVersion3Checkpoints), typeof(ReadSnapshot)],
+            host.Received.Where(command => command is ListVersion3Checkpoints or ReadSnapshot).Select(command => command.GetType()));
     }
 
     [Fact(DisplayName = "On a terminal a line says how far it is, and is gone at the end")]
     public async Task Progress()
     {
-        await using var host = Host(2, new SessionProtocol.Changed(7, 5, []));
+        await using var host = HostWith(_ => null);
         var error = new StringWriter();
         var terminal = new Terminal(Stream.Null, error, Stream.Null, false, errorIsTerminal: true, _ => null, TimeProvider.System);
 
@@ -72,42 +79,13 @@ public sealed class ExportTests : IDisposable
         Assert.EndsWith("...\r\e[K", error.ToString(), StringComparison.Ordinal);
     }
 
-    /// <summary>A host of release 0.3 with one synchronous checkpoint, which tells <paramref name="update"/> before it answers that order to track.</summary>
-    private static FakeGateway Host(int question, SessionProtocol.IMessage update, bool makesEphemeral = false)
+    private void AssertWhole()
     {
-        var tracked = 0;
-        var expiration = AisTime.End;
-        Queue<SectionId> listed = [];
-        return new FakeGateway(request =>
-        {
-            switch (request.Command)
-            {
-                case SessionProtocol.GetNodeHosts:
-                    return null;
-                case SessionProtocol.Open:
-                    var attributes = Samples.Attributes with { Flags = CreationFlags.WriteAllReplicas };
-                    return [Ok(request, new SessionProtocol.Opened(7, Samples.Incarnation, attributes))];
-                case SessionProtocol.GetStatus:
-                    return [Ok(request, new SessionProtocol.Status(new CheckpointDescriptor(Samples.Attributes, 2, 5)))];
-                case SessionProtocol.Track { On: true } when ++tracked == question:
-                    expiration = Soon;
-                    return [update, Ok(request, null)];
-                case SessionProtocol.FindOwner find when makesEphemeral && tracked >= question && find.Section == Moving:
-                    return [Ok(request, new SessionProtocol.SectionOwned(SectionOwner.Asker, false, 0))];
-                case SessionProtocol.FindOwner:
-                    return [new SessionProtocol.Answer(request.Id, AisStatus.BadOperation)];
-                case SessionProtocol.IterationInitialize { Chosen: var chosen }:
-                    listed = new(chosen == SectionsChosen.Any ? [Still, Moving] : [Moving]);
-                    return [Ok(request, new SessionProtocol.IterationOpened(9))];
-                case SessionProtocol.IterationNext when listed.TryDequeue(out var id):
-                    return [Ok(request, new SessionProtocol.Sections([new(id, id == Moving ? expiration : AisTime.End, 3, SectionState.Valid, 0)]))];
-                case SessionProtocol.IterationNext:
-                    return [new SessionProtocol.Answer(request.Id, AisStatus.NoSections)];
-                default:
-                    return [Ok(request, Samples.Answer(request.Command))];
-            }
-        });
+        using var stream = File.OpenRead(_file.Path);
+        using var reader = new ExportReader(stream);
+        Assert.Collection(
+            reader.Records(),
+            record => Assert.Equal(new ExportRecord.Checkpoint(Samples.Words, Samples.Attributes, Retention), record),
+            record => Assert.Equal(Tag, Assert.IsType<ExportRecord.Section>(record).Tag));
     }
-
-    private static SessionProtocol.Answer Ok(SessionProtocol.Request request, SessionProtocol.Result? body) => new(request.Id, AisStatus.Ok, Body: body);
 }

@@ -1,7 +1,6 @@
 using Checkpoint.Cli;
 using Checkpoint.Cli.Export;
 using Checkpoint.Protocol;
-using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Tests.Cli.Export;
 
@@ -25,7 +24,7 @@ public sealed class ImportTests : IDisposable
     [Fact(DisplayName = "A cut file is exit code 5, and nothing is sent")]
     public async Task Cut()
     {
-        await using var host = FakeGateway.Answering(Samples.Answer);
+        await using var host = FakeGateway.Answering(UsualAnswer);
         File.WriteAllBytes(_file.Path, File.ReadAllBytes(_file.Path)[..^1]);
 
         var run = await CliRun.OfAsync("import", _file.Path, "--socket", host.Path);
@@ -41,7 +40,9 @@ public sealed class ImportTests : IDisposable
     [InlineData("SA_AIS_ERR_BUSY: programs have these open, and would keep using the old content: words;", "--replace")]
     public async Task Existing(string message, params string[] options)
     {
-        await using var host = FakeGateway.Answering(Samples.Answer);
+        // No host keeps a checkpoint without retention open by itself, so the command does not wait for that.
+        await using var host = FakeGateway.Answering(command =>
+            command is SessionProtocol.ShowCheckpoint ? Samples.Detail with { RetentionDuration = 0 } : UsualAnswer(command));
 
         var run = await CliRun.OfAsync(["import", _file.Path, .. options, "--socket", host.Path]);
 
@@ -51,33 +52,25 @@ public sealed class ImportTests : IDisposable
             command is SessionProtocol.GetNodeStatus or SessionProtocol.GetNodeHosts or SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint));
     }
 
-    [Fact(DisplayName = "A key that the cluster's protocol cannot store is named, and nothing is created")]
-    public async Task Key_of_a_later_protocol()
+    [Theory(DisplayName = "A cluster below the oldest protocol is refused with the step to take, and is asked nothing else")]
+    [InlineData("import")]
+    [InlineData("migrate")]
+    public async Task Older_protocol(string command)
     {
-        using (var stream = File.Create(_file.Path))
-        using (var writer = new ExportWriter(stream) { HasRedisKeys = true })
-        {
-            var list = (ElementList)CollectionValue.Empty(KeyType.List, TreeVersion.Second);
-            list.Insert(0, "job"u8.ToArray());
-            var (type, data) = list.Encode(mayPage: false);
-            writer.Checkpoint(Samples.Words, Samples.Attributes, Samples.Attributes.RetentionDuration);
-            writer.Section(new SectionId("jobs"), AisTime.End, data.Span, new(type, Fencing: 1));
-            writer.Finish();
-        }
+        await using var host = FakeGateway.Answering(_ => new SessionProtocol.NodeHosts(HostProtocol.Oldest - 1, []));
+        string[] arguments = command == "import" ? [_file.Path, "--replace"] : ["redis://127.0.0.1:1", "words"];
 
-        await using var host = Empty(_ => AisStatus.Ok);
-
-        var run = await CliRun.OfAsync("import", _file.Path, "--socket", host.Path);
+        var run = await CliRun.OfAsync([command, .. arguments, "--socket", host.Path]);
 
         Assert.Equal(ExitCode.Refused, run.ExitCode);
-        Assert.Contains("words has Redis keys, such as jobs,", run.Error, StringComparison.Ordinal);
-        Assert.DoesNotContain(host.Received, command => command is SessionProtocol.Open);
+        Assert.Matches($"(?s)node1 runs a cluster of host protocol {HostProtocol.Oldest - 1},.*'checkpoint upgrade'", run.Error);
+        Assert.IsType<SessionProtocol.GetNodeHosts>(Assert.Single(host.Received));
     }
 
     [Fact(DisplayName = "When a section is refused, the checkpoint that was begun is deleted again")]
     public async Task Undone()
     {
-        await using var host = Empty(id => id == new SectionId("b") ? AisStatus.NoSpace : AisStatus.Ok);
+        await using var host = Empty(() => AisStatus.NoSpace);
 
         var run = await CliRun.OfAsync("import", _file.Path, "--socket", host.Path);
 
@@ -86,22 +79,23 @@ public sealed class ImportTests : IDisposable
         Assert.Equal(new SessionProtocol.Unlink(Samples.Words), host.Received.Last());
     }
 
-    [Fact(DisplayName = "A section that is refused for now is created again, and no other one")]
+    [Fact(DisplayName = "Sections that are refused for now are sent again")]
     public async Task Repeated()
     {
         var refused = 0;
-        await using var host = Empty(id => id == new SectionId("b") && refused++ == 0 ? AisStatus.TryAgain : AisStatus.Ok);
+        await using var host = Empty(() => refused++ == 0 ? AisStatus.TryAgain : AisStatus.Ok);
 
         var run = await CliRun.OfAsync("import", _file.Path, "--socket", host.Path);
 
         Assert.Equal((ExitCode.Ok, $"{_file.Path}: 1 checkpoints with 3 sections, 3 B, are in the service\n"), (run.ExitCode, run.Out));
-        Assert.Equal(["a", "b", "c", "b"], host.Received.OfType<SessionProtocol.Change>().Select(change => ((ContentOp.CreateSection)change.Op).Id.ToString()));
+        var creates = host.Received.OfType<SessionProtocol.Change>().SelectMany(change => ((ContentOp.Transaction)change.Op).Changes);
+        Assert.Equal(["a", "b", "c", "a", "b", "c"], creates.Select(create => ((ContentOp.CreateSection)create).Id.ToString()));
     }
 
     [Fact(DisplayName = "An asynchronous checkpoint is on all its replicas before the import ends")]
     public async Task Synchronized()
     {
-        await using var host = Empty(_ => AisStatus.Ok);
+        await using var host = Empty(() => AisStatus.Ok);
 
         Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync("import", _file.Path, "--socket", host.Path)).ExitCode);
 
@@ -175,16 +169,19 @@ public sealed class ImportTests : IDisposable
     }
 
     /// <summary>A host without checkpoints.</summary>
-    private static FakeGateway Empty(Func<SectionId, AisStatus> create) => new(request => [AnswerOfEmpty(request, create)]);
+    private static FakeGateway Empty(Func<AisStatus> create) => new(request => [AnswerOfEmpty(request, create)]);
 
-    private static SessionProtocol.Answer AnswerOfEmpty(SessionProtocol.Request request, Func<SectionId, AisStatus>? create = null) => request.Command switch
+    private static SessionProtocol.Answer AnswerOfEmpty(SessionProtocol.Request request, Func<AisStatus>? create = null) => request.Command switch
     {
         SessionProtocol.ListCheckpoints => Ok(request, new SessionProtocol.CheckpointList([])),
         SessionProtocol.ShowCheckpoint => Ok(request, Samples.Detail with { NumOpeners = 1, UsedSize = 0 }),
-        SessionProtocol.Change { Op: ContentOp.CreateSection section } when create?.Invoke(section.Id) is { } status and not AisStatus.Ok =>
+        SessionProtocol.Change when create?.Invoke() is { } status and not AisStatus.Ok =>
             new SessionProtocol.Answer(request.Id, status, "full"),
-        var other => Ok(request, Samples.Answer(other)),
+        var other => Ok(request, UsualAnswer(other)),
     };
+
+    private static SessionProtocol.Result? UsualAnswer(SessionProtocol.Command command) =>
+        command is SessionProtocol.GetNodeHosts ? new SessionProtocol.NodeHosts(HostProtocol.Version, []) : Samples.Answer(command);
 
     private static SessionProtocol.Answer Ok(SessionProtocol.Request request, SessionProtocol.Result? body) => new(request.Id, AisStatus.Ok, Body: body);
 }

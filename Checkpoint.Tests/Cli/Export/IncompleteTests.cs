@@ -2,6 +2,7 @@ using System.Text.Json;
 using Checkpoint.Cli;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Processes;
+using static Checkpoint.Tests.Cli.Export.SnapshotSamples;
 
 namespace Checkpoint.Tests.Cli.Export;
 
@@ -31,13 +32,19 @@ public sealed class IncompleteTests : IDisposable
     }
 
     [Theory(DisplayName = "Content that cannot be read fails the export; --skip-unreadable saves the rest and names what is left out")]
-    [InlineData(AisStatus.NotExist, "words has no active replica")]
-    [InlineData(AisStatus.Library, "words is quarantined")]
-    [InlineData(AisStatus.Ok, "words has 1 corrupted sections")]
-    public async Task Unreadable(AisStatus status, string cause)
+    [InlineData(true, null, "words is quarantined: no host has its content")]
+    [InlineData(true, "0a", "words is quarantined at node1, but not at node2")]
+    [InlineData(false, null, "words has 1 corrupted sections")]
+    public async Task Unreadable(bool isQuarantined, string? otherDigest, string cause)
     {
-        await using var host = Host(
-            request => request.Command is SessionProtocol.GetStatus && status != AisStatus.Ok ? new(request.Id, status, "refused") : null, Samples.Sections);
+        await using var host = Host(request => request.Command switch
+        {
+            SessionProtocol.ReadSnapshot => isQuarantined ? Incomplete(request) : Ok(request, Chunk(hasCorrupted: true)),
+            SessionProtocol.ShowCheckpoint => Ok(request, Samples.Detail with { SetAside = true }),
+            SessionProtocol.CompareReplicas =>
+                Ok(request, new SessionProtocol.ReplicasCompared(1, [new("node1", 0, 0, null), new("node2", 0, 0, otherDigest)])),
+            _ => null,
+        });
 
         var run = await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
         Assert.Equal(ExitCode.Refused, run.ExitCode);
@@ -53,7 +60,8 @@ public sealed class IncompleteTests : IDisposable
     [Fact(DisplayName = "A checkpoint that is deleted before its turn fails the export if it was named, and is a note otherwise")]
     public async Task Vanished()
     {
-        await using var host = Host(request => request.Command is SessionProtocol.Open or SessionProtocol.ShowCheckpoint ? new(request.Id, AisStatus.NotExist) : null);
+        await using var host = Host(request =>
+            request.Command is SessionProtocol.ReadSnapshot or SessionProtocol.ShowCheckpoint ? new(request.Id, AisStatus.NotExist) : null);
 
         var named = await CliRun.OfAsync("export", _file.Path, "words", "--socket", host.Path);
         Assert.Equal(ExitCode.Refused, named.ExitCode);
@@ -73,7 +81,7 @@ public sealed class IncompleteTests : IDisposable
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var host = new FakeGateway(request =>
         {
-            if (request.Command is SessionProtocol.IterationNext)
+            if (request.Command is SessionProtocol.ReadSnapshot)
                 reading.TrySetResult();
             return reading.Task.IsCompleted ? [] : [Usual(request)];
         });
@@ -112,10 +120,4 @@ public sealed class IncompleteTests : IDisposable
             return [isListed ? Ok(request, new SessionProtocol.Sections(sections)) : new SessionProtocol.Answer(request.Id, AisStatus.NoSections)];
         });
     }
-
-    private static SessionProtocol.Answer Usual(SessionProtocol.Request request) => request.Command is SessionProtocol.ReadSnapshot
-        ? new(request.Id, AisStatus.BadOperation, "the replica is incomplete")
-        : Ok(request, request.Command is SessionProtocol.GetStatus ? new SessionProtocol.Status(new(Samples.Attributes, 2, 5)) : Samples.Answer(request.Command));
-
-    private static SessionProtocol.Answer Ok(SessionProtocol.Request request, SessionProtocol.Result? body) => new(request.Id, AisStatus.Ok, Body: body);
 }

@@ -16,7 +16,7 @@ public sealed class CollectionPreviewTests
     {
         foreach (var count in (int[])[1, 45, 1234])
         {
-            var value = Filled(type, count, number => $"e{number}").Encode(mayPage: true);
+            var value = Filled(type, count, number => $"e{number}").Encode();
             var pages = Enumerable.Range(0, count).Chunk(CollectionPreview.RowsMax).Select(page => Preview(value, page[0])).ToList();
             var rows = pages.SelectMany(page => page.Rows).Select(row => string.Join('|', row));
             var expected = Enumerable.Range(0, count).Select(number => type switch
@@ -42,7 +42,7 @@ public sealed class CollectionPreviewTests
     {
         foreach (var count in (int[])[2, 6])
         {
-            var preview = Preview(Filled(type, count, number => $"{number}".PadLeft(200_000, 'x')).Encode(mayPage: true), 0);
+            var preview = Preview(Filled(type, count, number => $"{number}".PadLeft(200_000, 'x')).Encode(), 0);
 
             Assert.Equal(count, preview.Rows.Count(row => row.Any(text => text.EndsWith("x… (200,000 bytes)", StringComparison.Ordinal))));
             Assert.InRange(_bytesRead, 1, 20_000);
@@ -52,7 +52,7 @@ public sealed class CollectionPreviewTests
     [Fact(DisplayName = "A page of a deep tree needs only the nodes on its way")]
     public void Deep_tree()
     {
-        var preview = Preview(Filled(KeyType.List, 5000, number => $"{number}".PadRight(900)).Encode(mayPage: true), 3990);
+        var preview = Preview(Filled(KeyType.List, 5000, number => $"{number}".PadRight(900)).Encode(), 3990);
 
         Assert.Equal(Enumerable.Range(3990, 20).Select(number => $"{number}"), preview.Rows.Select(row => row[0].TrimEnd()));
         Assert.InRange(_bytesRead, 1, 50_000);
@@ -61,10 +61,13 @@ public sealed class CollectionPreviewTests
     [Fact(DisplayName = "A large flat hash of protocol 5 and a stream entry with many fields are cut, and say so")]
     public void Cut()
     {
-        var hash = Preview(Filled(KeyType.Hash, CollectionPreview.FlatEntriesMax + 1, number => $"{number}").Encode(mayPage: false), 0);
+        var flat = new WireWriter();
+        foreach (var number in Enumerable.Range(0, CollectionPreview.FlatEntriesMax + 1))
+            new TreeEntry(BitConverter.GetBytes(number), default).Write(flat);
+        var hash = Preview(((byte)KeyType.Hash, flat.Written), 0);
         var stream = (StreamEntries)CollectionValue.Empty(KeyType.Stream);
         stream.Add(new(1, 1), Enumerable.Repeat<byte[]>([0, 255], 10_000));
-        var fields = Preview(stream.Encode(mayPage: true), 0).Rows[0][1];
+        var fields = Preview(stream.Encode(), 0).Rows[0][1];
 
         Assert.Equal((CollectionPreview.FlatEntriesMax, true), (hash.Length, hash.HasMore));
         Assert.EndsWith("\\x00\\xff: \\x00\\xff\n… (more fields)", fields, StringComparison.Ordinal);
@@ -76,7 +79,7 @@ public sealed class CollectionPreviewTests
     [InlineData(1000)]
     public void Damaged(int count)
     {
-        var (stored, data) = Filled(KeyType.List, count, _ => "element").Encode(mayPage: true);
+        var (stored, data) = Filled(KeyType.List, count, _ => "element").Encode();
 
         Assert.Throws<WireFormatException>(() => Preview((stored, data[..(data.Length / 2)]), long.MaxValue));
         Assert.Throws<WireFormatException>(() => Preview((stored, new byte[data.Length]), 0));
@@ -84,7 +87,7 @@ public sealed class CollectionPreviewTests
 
     private static CollectionValue Filled(KeyType type, int count, Func<int, string> textOf)
     {
-        var collection = CollectionValue.Empty(type, TreeVersion.Second);
+        var collection = CollectionValue.Empty(type);
         for (var number = 0; number < count; number++)
         {
             var text = Encoding.UTF8.GetBytes(textOf(number));

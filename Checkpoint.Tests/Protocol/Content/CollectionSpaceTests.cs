@@ -6,20 +6,15 @@ namespace Checkpoint.Tests.Protocol;
 public sealed class CollectionSpaceTests : IDisposable
 {
     private readonly MemoryStream _section = new();
-    private TreeVersion _newest = TreeVersion.Second;
     private byte _stored = (byte)KeyType.List;
 
     public void Dispose() => _section.Dispose();
 
     [Theory(DisplayName = "A job of 300 bytes takes at most 350 at either end of a list")]
-    [InlineData(TreeVersion.First, true)]
-    [InlineData(TreeVersion.First, false)]
-    [InlineData(TreeVersion.Second, true)]
-    [InlineData(TreeVersion.Second, false)]
-    public void Short_jobs(TreeVersion newest, bool atFront)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Short_jobs(bool atFront)
     {
-        _newest = newest;
-
         for (var job = 0; job < 1000; job++)
             Change<ElementList>(list => list.Insert(atFront ? 0 : list.Count, new byte[300]));
 
@@ -63,8 +58,7 @@ public sealed class CollectionSpaceTests : IDisposable
             for (var step = 0; step < 20; step++)
                 Change<ElementList>(list => Push(list, Enumerable.Range(0, 100).Select(index => sizes[index % sizes.Length])));
             lengths.Add(_section.Length);
-            while (Open().Count > 10)
-                Change<ElementList>(list => list.RemoveRange(0, Math.Min(77, list.Count - 10)));
+            RemoveFirst(Open().Count - 10);
 
             Assert.Equal(lengths[^1], _section.Length);
             Open().Verify();
@@ -74,20 +68,17 @@ public sealed class CollectionSpaceTests : IDisposable
         Assert.InRange(lengths[^1], lengths[0], lengths[0] * 1.02);
     }
 
-    [Theory(DisplayName = "A list whose free pages overflow the header gets the second version only if it may")]
-    [InlineData(TreeVersion.First)]
-    [InlineData(TreeVersion.Second)]
-    public void Overflow(TreeVersion newest)
+    [Fact(DisplayName = "A list whose free pages overflow the header gets the second version")]
+    public void Overflow()
     {
-        _newest = newest;
         Change<ElementList>(list => Push(list, Enumerable.Repeat(4000, 700)));
-        Change<ElementList>(list => list.RemoveRange(0, 500));
+        RemoveFirst(500);
         Assert.Equal((byte)TreeVersion.First, _section.GetBuffer()[0]);
 
-        Change<ElementList>(list => list.RemoveRange(0, 100));
+        RemoveFirst(100);
 
         Open().Verify();
-        Assert.Equal((byte)newest, _section.GetBuffer()[0]);
+        Assert.Equal((byte)TreeVersion.Second, _section.GetBuffer()[0]);
         Assert.InRange(PagedTree.UsedBytesOf(_section.GetBuffer()) / PagedTree.PageBytes, 102, 104);
     }
 
@@ -98,7 +89,7 @@ public sealed class CollectionSpaceTests : IDisposable
         for (var job = 0; job < 14 * 64; job++)
             list.Insert(job / 2, Enumerable.Repeat((byte)job, 300).ToArray());
 
-        var whole = list.Encode(mayPage: true).Data;
+        var whole = list.Encode().Data;
 
         Assert.InRange(whole.Length / list.Count, 300, 350);
         Assert.True(whole.Span.SequenceEqual([.. list.ToImage().Pieces(1000).SelectMany(piece => piece)]));
@@ -110,7 +101,14 @@ public sealed class CollectionSpaceTests : IDisposable
             list.Insert(list.Count, new byte[size]);
     }
 
-    private CollectionValue Open() => CollectionValue.Open(_stored, _section.GetBuffer().AsMemory(0, (int)_section.Length), _newest);
+    /// <summary>A longer step would give the tree the third version.</summary>
+    private void RemoveFirst(int count)
+    {
+        foreach (var step in Enumerable.Range(0, count).Chunk(10))
+            Change<ElementList>(list => list.RemoveRange(0, step.Length));
+    }
+
+    private CollectionValue Open() => CollectionValue.Open(_stored, _section.GetBuffer().AsMemory(0, (int)_section.Length));
 
     private void Change<T>(Action<T> change)
         where T : CollectionValue
@@ -119,7 +117,7 @@ public sealed class CollectionSpaceTests : IDisposable
         change(collection);
         if (!collection.CanPatch)
         {
-            (_stored, var whole) = collection.Encode(mayPage: true);
+            (_stored, var whole) = collection.Encode();
             _section.SetLength(0);
             _section.Write(whole.Span);
             return;

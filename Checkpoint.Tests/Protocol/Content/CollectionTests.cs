@@ -14,18 +14,13 @@ public sealed class CollectionTests
 
     private readonly Random _random = new(1);
     private byte _stored;
-    private TreeVersion _newest = TreeVersion.First;
     private byte[] _section = [];
     private CompactionCursor? _cursor;
 
-    [Theory(DisplayName = "A hash has what a dictionary has")]
-    [InlineData(TreeVersion.First)]
-    [InlineData(TreeVersion.Second)]
-    [InlineData(TreeVersion.Third)]
+    [Fact(DisplayName = "A hash has what a dictionary has")]
     [Trait("Category", "Long")]
-    public void Hash(TreeVersion newest)
+    public void Hash()
     {
-        _newest = newest;
         Dictionary<string, string> plain = [];
         Run<FieldMap>(
             KeyType.Hash,
@@ -68,7 +63,7 @@ public sealed class CollectionTests
 
         for (var number = 0; number < Count * 8 / 10; number++)
         {
-            hash = (FieldMap)CollectionValue.Open(_stored, _section, _newest);
+            hash = (FieldMap)CollectionValue.Open(_stored, _section);
             hash.Remove(BytesOf($"{number}"));
             Store(hash);
             rewrites += hash.CanPatch ? 0 : 1;
@@ -78,14 +73,10 @@ public sealed class CollectionTests
         Assert.InRange(_section.Length, 1, before * 2 / 3);
     }
 
-    [Theory(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
-    [InlineData(TreeVersion.First)]
-    [InlineData(TreeVersion.Second)]
-    [InlineData(TreeVersion.Third)]
+    [Fact(DisplayName = "A sorted set has the order and the ranks of a sorted dictionary")]
     [Trait("Category", "Long")]
-    public void Sorted_set(TreeVersion newest)
+    public void Sorted_set()
     {
-        _newest = newest;
         Dictionary<string, double> plain = [];
         Run<ScoredMembers>(
             KeyType.SortedSet,
@@ -110,13 +101,9 @@ public sealed class CollectionTests
             });
     }
 
-    [Theory(DisplayName = "A list has what a plain list has")]
-    [InlineData(TreeVersion.First)]
-    [InlineData(TreeVersion.Second)]
-    [InlineData(TreeVersion.Third)]
-    public void List(TreeVersion newest)
+    [Fact(DisplayName = "A list has what a plain list has")]
+    public void List()
     {
-        _newest = newest;
         List<string> plain = [];
         Run<ElementList>(
             KeyType.List,
@@ -201,7 +188,7 @@ public sealed class CollectionTests
             },
             (stream, first, count) =>
             {
-                stream.RemoveFirst(count);
+                stream.RemoveFirst(count, long.MaxValue);
                 pending.Slice(first, count).ForEach(id => Assert.True(stream.Groups.Find([1])!.Acknowledge(id)));
                 pending.RemoveRange(first, count);
             },
@@ -215,7 +202,7 @@ public sealed class CollectionTests
         for (var number = 0; number < 2000; number++)
             list.Insert(number, BytesOf($"{number}"));
         Store(list);
-        var stored = (ElementList)CollectionValue.Open(_stored, _section, _newest);
+        var stored = (ElementList)CollectionValue.Open(_stored, _section);
 
         stored.RemoveRange(1, 1999);
 
@@ -230,7 +217,7 @@ public sealed class CollectionTests
         for (var number = 0; number < 1000; number++)
             sorted.Put(BytesOf($"member {number}"), number - 500.5);
 
-        var (stored, data) = sorted.Encode(mayPage: true);
+        var (stored, data) = sorted.Encode();
 
         Assert.Equal((19, "479839BFF5D3023E"), (stored, Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(data.Span))[..16]));
     }
@@ -241,7 +228,7 @@ public sealed class CollectionTests
         var list = (ElementList)CollectionValue.Empty(KeyType.List);
         for (var number = 0; number < 2000; number++)
             list.Insert(number, BytesOf($"{number}"));
-        var (stored, data) = list.Encode(mayPage: true);
+        var (stored, data) = list.Encode();
 
         var outcomes = Enumerable.Range(0, 1000).Select(_ => Record.Exception(() =>
         {
@@ -270,7 +257,7 @@ public sealed class CollectionTests
         var longest = 0;
         for (var round = 0; round < Rounds; round++)
         {
-            var collection = (T)CollectionValue.Open(_stored, _section, _newest);
+            var collection = (T)CollectionValue.Open(_stored, _section);
             var grows = round < Rounds / 3;
             for (var count = _random.Next(1, grows ? 20 : 60); count > 0; count--)
                 change(collection, grows && _random.Next(5) > 0);
@@ -281,11 +268,11 @@ public sealed class CollectionTests
             longest = Math.Max(longest, _section.Length);
             if (round % 25 != 0)
                 continue;
-            CollectionValue.Open(_stored, _section, _newest).Verify();
-            check((T)CollectionValue.Open(_stored, _section, _newest));
+            CollectionValue.Open(_stored, _section).Verify();
+            check((T)CollectionValue.Open(_stored, _section));
         }
 
-        check((T)CollectionValue.Open(_stored, _section, _newest));
+        check((T)CollectionValue.Open(_stored, _section));
         Assert.InRange(longest, 50 * PagedTree.PageBytes, int.MaxValue);
         Assert.InRange(_section.Length, 0, longest / 4);
     }
@@ -293,7 +280,7 @@ public sealed class CollectionTests
     /// <returns>Whether there is more to do.</returns>
     private bool CompactOneStep()
     {
-        var collection = CollectionValue.Open(_stored, _section, _newest);
+        var collection = CollectionValue.Open(_stored, _section);
         var goesOn = collection.CanPatch && (collection.NeedsCompaction || _cursor is not null);
         _cursor = goesOn ? collection.Compact(_cursor ?? default) : null;
         if (collection.Version > 0)
@@ -305,11 +292,10 @@ public sealed class CollectionTests
     private void RunRanges<T>(KeyType type, Action<T> add, Action<T, int, int> remove, Action<T> check)
         where T : CollectionValue
     {
-        _newest = TreeVersion.Third;
         _stored = (byte)type;
         for (var round = 0; round <= 40; round++)
         {
-            var collection = (T)CollectionValue.Open(_stored, _section, _newest);
+            var collection = (T)CollectionValue.Open(_stored, _section);
             collection.Verify();
             check(collection);
             for (var added = round % 8 == 7 ? 5000 : _random.Next(300); added > 0; added--)
@@ -321,7 +307,7 @@ public sealed class CollectionTests
         }
 
         var steps = Enumerable.Range(0, 100).TakeWhile(_ => CompactOneStep()).Count();
-        var compacted = (T)CollectionValue.Open(_stored, _section, _newest);
+        var compacted = (T)CollectionValue.Open(_stored, _section);
         compacted.Verify();
         check(compacted);
         Assert.InRange(steps, 0, 99);
@@ -333,7 +319,7 @@ public sealed class CollectionTests
         collection.RebuildIfSparse(long.MaxValue);
         if (!collection.CanPatch)
         {
-            (_stored, var data) = collection.Encode(mayPage: true);
+            (_stored, var data) = collection.Encode();
             _section = data.ToArray();
             return;
         }
@@ -344,8 +330,7 @@ public sealed class CollectionTests
             data.CopyTo(_section.AsMemory((int)offset));
         }
 
-        if (_newest == TreeVersion.Third)
-            Array.Resize(ref _section, (int)Math.Min(_section.Length, collection.Size));
+        Array.Resize(ref _section, (int)Math.Min(_section.Length, collection.Size));
         Assert.Equal(collection.Size, _section.Length);
     }
 }

@@ -57,7 +57,7 @@ internal sealed class FakeRedisCluster : IDisposable
     /// <summary>Changes the file with the command line, and ends when the servers have read it.</summary>
     public async Task LimitAsync(params string[] arguments)
     {
-        var run = await CliRun.OfAsync(["users", "limit", Users, .. arguments, "--force"]);
+        var run = await CliRun.OfAsync(["users", "limit", Users, .. arguments]);
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         await AdvanceAsync(TimeSpan.FromSeconds(1));
     }

@@ -25,8 +25,6 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     TimeProvider IRedisHost.Clock => Clock;
 
-    public int Protocol { get; set; } = HostProtocol.Version;
-
     public long InFlightMaxBytes => inFlightMaxBytes;
 
     public long MemoryMaxBytes { get; set; } = 2L << 30;
@@ -99,7 +97,7 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public void Send(HostId peer, PeerMessage message)
     {
-        var bytes = PeerMessageCodec.Encode(message, Protocol);
+        var bytes = PeerMessageCodec.Encode(message, HostProtocol.Version);
         if (!IsMute && Others.TryGetValue(peer, out var server))
             server.Host.Post(() => server.Receive((PeerMessage)PeerMessageCodec.Decode(bytes)));
     }

@@ -11,7 +11,7 @@ internal static class UnusedOptions
     private static readonly Rule[] Rules =
     [
         new("serve", Host, Instead: "use --port or --data"),
-        new("demo config certs users/list users/remove completion manual faults", Host),
+        new("demo config certs users completion manual faults", Host),
         new("cluster", $"{Host} --json"),
         new("cluster/init cluster/replace cluster/add cluster/remove cluster/renew", "--timeout"),
         new("relay", "--socket --host", Instead: "use HOSTS and --listen"),
@@ -20,9 +20,7 @@ internal static class UnusedOptions
         new("mirror/status", "--socket", With: "--data"),
         new("mirror/promote", "--yes", Without: "--force"),
         new("demo", "--kills", With: "--mirror"),
-        new("serve relay demo config certs users/list users/remove completion manual faults", "--timeout"),
-        new("users/set", $"{Host} --timeout", Without: "--keep-old-password"),
-        new("users/set users/limit", $"{Host} --timeout", With: "--force"),
+        new("serve relay demo config certs users completion manual faults", "--timeout"),
         new("completion manual faults", "--json"),
         new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
         new("export", "--force", Without: "--replace"),

@@ -94,7 +94,7 @@ public static class ExportCommand
 
         private async Task WriteStoreAsync(string directory, string program, ExportOutput output, CancellationToken cancel)
         {
-            using var writer = new ExportWriter(output.Stream) { Seekable = output.Seekable };
+            using var writer = new ExportWriter(output.Stream);
             await new StoreExporter(writer, patterns, _report, invocation.Terminal.Error).RunAsync(program, directory, cancel);
             foreach (var checkpoint in _report.Checkpoints.Where(checkpoint => checkpoint.Corrupted > 0))
                 LeaveOut(AisStatus.NotExist, $"{checkpoint.Name} has {checkpoint.Corrupted} corrupted sections");
@@ -117,11 +117,11 @@ public static class ExportCommand
                 _report.Leaders = await link.CallAsync(client => CountLeadersAsync(client, cancel), cancel);
             rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint) || row.Name.Equals(MirrorReport.Checkpoint));
             using var progress = new SectionProgress(invocation.Terminal, rows.Count);
-            using var writer = new ExportWriter(output.Stream) { Seekable = output.Seekable, Progress = progress };
-            await SnapshotExporter.ChooseFormatAsync(link, writer, patterns.Match, cancel);
+            using var writer = new ExportWriter(output.Stream) { Progress = progress };
+            var exporter = new SnapshotExporter(invocation, link, writer);
             foreach (var row in rows)
             {
-                if (await TryWriteAsync(new SnapshotExporter(link, writer, row), cancel))
+                if (await TryWriteAsync(exporter, row, cancel))
                     continue;
                 present.Remove(row.Name);
                 _report.Notes.Add($"{row.Name} was deleted during the export: it is skipped");
@@ -129,10 +129,8 @@ public static class ExportCommand
 
             _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
-            if (writer.Warning is { } warning)
-                _report.Notes.Add(warning);
-            if (replaces && !forces) // Last: a host of an earlier release ends the connection at this question.
-                _report.LastLoss = (await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel))?.Last;
+            if (replaces && !forces)
+                _report.LastLoss = (await link.AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel)).Last;
         }
 
         private void NoteAge(MirrorProtocol.MirrorStatus mirror)
@@ -151,15 +149,22 @@ public static class ExportCommand
         }
 
         /// <returns>False when the checkpoint does not exist any more.</returns>
-        private async Task<bool> TryWriteAsync(SnapshotExporter exporter, CancellationToken cancel)
+        private async Task<bool> TryWriteAsync(SnapshotExporter exporter, SessionProtocol.CheckpointRow row, CancellationToken cancel)
         {
             try
             {
-                if (await exporter.RunAsync(cancel) is not { } checkpoint)
+                if (await exporter.RunAsync(row, cancel) is not { } checkpoint)
                     return false;
                 _report.Checkpoints.Add(checkpoint);
                 if (checkpoint.Corrupted > 0)
                     LeaveOut(AisStatus.NotExist, $"{checkpoint.Name} has {checkpoint.Corrupted} corrupted sections");
+            }
+            catch (UnreadableException unreadable) when (!unreadable.IsLost && !skipsUnreadable)
+            {
+                throw CliFailure.Refused(
+                    unreadable.Status,
+                    $"{unreadable.Message}; no export was made",
+                    "export through a host that has the content, or add --skip-unreadable to save everything else");
             }
             catch (UnreadableException unreadable)
             {

@@ -69,16 +69,10 @@ public static class ImportCommand
     private static async Task RunAsync(Invocation invocation, string path, ImportInput input, bool replaces, string? kept, long retentionMin, CancellationToken cancel)
     {
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
+        await link.RequireProtocolAsync(cancel);
         var replaced = await ReplacedAsync(link, input.Plan, replaces, invocation.Terminal.Clock, cancel);
-        var protocol = await link.ProtocolAsync(cancel) ?? HostProtocol.Implied;
-        if (input.Plan.FirstOrDefault(planned => planned.Protocol > protocol) is { } tagged)
-            throw CliFailure.Refused(
-                AisStatus.NotSupported,
-                $"{tagged.Checkpoint.Name} has Redis keys, such as {tagged.NewestKey}, whose types, sizes or fencing numbers this cluster "
-                + "cannot store; nothing was imported",
-                "upgrade every host, then run 'checkpoint upgrade'; or name only the other checkpoints");
-        var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(link, replaced, kept, invocation.Terminal, cancel) : [];
-        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal) { Protocol = protocol };
+        var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(link, replaced, kept, invocation, cancel) : [];
+        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal);
         try
         {
             await importer.RunAsync(input.File, input.Plan, cancel);
@@ -94,11 +88,6 @@ public static class ImportCommand
             from planned in input.Plan
             where retentionMin == 0 && planned.Checkpoint.Retention < ShortRetention
             select $"{planned.Checkpoint.Name} has retention {DurationText.Of(planned.Checkpoint.Retention)}: it is gone again after that time unless a program has it open; see --retention");
-        notes.AddRange(
-            from planned in input.Plan
-            where !importer.RaisesLimits && planned.Checkpoint.LimitsAtCreation is not null
-            select $"{planned.Checkpoint.Name} was created with its raised limits, because this cluster cannot raise any: "
-                + "a program that names the earlier ones gets EXIST");
         Report(invocation, path, input.Plan, importer, notes);
     }
 

@@ -13,7 +13,7 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
     /// <summary>A socket's timeout has to fit into 31 bits of milliseconds.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromDays(1);
 
-    private static readonly TargetLimits NoLimits = new(HostProtocol.Version, long.MaxValue);
+    private static readonly TargetLimits NoLimits = new(long.MaxValue);
 
     public MigrationReport Report => report;
 
@@ -41,16 +41,14 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
     public async Task CopyAsync(CheckpointName name, bool overwrites, CancellationToken cancel)
     {
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
-        var protocol = await link.ProtocolAsync(cancel);
-        if (protocol is null or < ProtocolFor.Collections)
-            throw CliFailure.Refused(AisStatus.NotSupported, "migrate needs host protocol 6", "upgrade every host, then run 'checkpoint upgrade'");
+        await link.RequireProtocolAsync(cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         var failure = report.IsToRedis ? "Redis cannot be written" : "Redis cannot be read";
         ICheckpoint? checkpoint = null;
         try
         {
             using var redis = Connect(cancel);
-            var source = new RedisSource(redis, address, report.IsToRedis ? NoLimits : new(protocol.Value, status.BytesMax), Clock);
+            var source = new RedisSource(redis, address, report.IsToRedis ? NoLimits : new(status.BytesMax), Clock);
             if (report.IsToRedis && source.IsCheckpoint)
                 throw new CliFailure(
                     ExitCode.Usage,

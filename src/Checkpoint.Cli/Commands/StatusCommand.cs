@@ -54,39 +54,32 @@ public static class StatusCommand
 
         // A host that does not serve refuses the list; its status is then the more wanted.
         var list = await link.TryAskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListCheckpoints(), cancel);
-        var limits = await link.TryAskAsync<SessionProtocol.NodeLimits>(new SessionProtocol.GetNodeLimits(), cancel);
-        var clocks = await link.TryAskAsync<SessionProtocol.NodeClocks>(new SessionProtocol.GetNodeClocks(), cancel);
-        var links = (await link.AskNewerAsync<SessionProtocol.NodeLinks>(new SessionProtocol.GetNodeLinks(), cancel))?.Rows;
-        var missing = links is null ? null : (await link.AskNewerAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel))?.Rows;
-        var loss = missing is null ? null : await link.AskNewerAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
-        var told = loss is null ? null : await link.AskNewerAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
-        var store = told is null ? null : await link.AskNewerAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
-        var reports = store is null ? null : await link.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
-        var relays = reports is null ? null : await link.AskNewerAsync<SessionProtocol.NodeRelays>(new SessionProtocol.GetNodeRelays(), cancel);
-        var newest = reports?.Rows.FirstOrDefault(row => row.Host == status.Host)?.Release?.NewestProtocol;
-        var redis = newest >= ProtocolFor.RedisLimits ? await link.AskNewerAsync<SessionProtocol.NodeRedis>(new SessionProtocol.GetNodeRedis(), cancel) : null;
-        var refusals = newest >= ProtocolFor.RedisRefusals && redis is { Users.Count: > 0 }
-            ? await link.AskNewerAsync<SessionProtocol.RedisRefusals>(new SessionProtocol.GetRedisRefusals(), cancel)
+        var limits = await link.AskAsync<SessionProtocol.NodeLimits>(new SessionProtocol.GetNodeLimits(), cancel);
+        var clocks = await link.AskAsync<SessionProtocol.NodeClocks>(new SessionProtocol.GetNodeClocks(), cancel);
+        var links = (await link.AskAsync<SessionProtocol.NodeLinks>(new SessionProtocol.GetNodeLinks(), cancel)).Rows;
+        var missing = (await link.AskAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel)).Rows;
+        var loss = await link.AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
+        var told = await link.AskAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
+        var store = await link.AskAsync<SessionProtocol.NodeStore>(new SessionProtocol.GetNodeStore(), cancel);
+        var reports = await link.AskAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
+        var relays = await link.AskAsync<SessionProtocol.NodeRelays>(new SessionProtocol.GetNodeRelays(), cancel);
+        var redis = await link.AskAsync<SessionProtocol.NodeRedis>(new SessionProtocol.GetNodeRedis(), cancel);
+        var refusals = redis.Users.Count > 0
+            ? await link.AskAsync<SessionProtocol.RedisRefusals>(new SessionProtocol.GetRedisRefusals(), cancel)
             : null;
-        var delays = newest >= ProtocolFor.LinkDelays
-            ? await link.AskNewerAsync<SessionProtocol.NodeDelays>(new SessionProtocol.GetNodeDelays(), cancel)
-            : null;
-        var mirrors = reports?.Protocol >= ProtocolFor.Mirrors
-            ? await link.AskNewerAsync<MirrorProtocol.NodeMirrors>(new MirrorProtocol.GetMirrors(), cancel)
-            : null;
-        if (reports is null && store is not null && expected > 0 && status.Serving)
-            reports = await new LegacyReadiness(invocation, status, hasStores: store.Figures is not null).JudgeAsync(cancel);
-        var alarms = told?.Rows ?? [];
-        var view = new StatusView(status, list?.Rows ?? [], limits?.Rows ?? [], new ClocksView(status.Host, clocks?.Rows ?? []), links, missing)
+        var delays = await link.AskAsync<SessionProtocol.NodeDelays>(new SessionProtocol.GetNodeDelays(), cancel);
+        var mirrors = await link.AskAsync<MirrorProtocol.NodeMirrors>(new MirrorProtocol.GetMirrors(), cancel);
+        var alarms = told.Rows;
+        var view = new StatusView(status, list?.Rows ?? [], limits.Rows, new ClocksView(status.Host, clocks.Rows), links, missing)
         {
-            LastLoss = loss?.Last,
+            LastLoss = loss.Last,
             Alarms = alarms,
-            Delays = delays?.Rows ?? [],
+            Delays = delays.Rows,
             Store = store,
             Relays = new RelaysView(relays),
             Mirrors = mirrors,
             Redis = new RedisView(redis) { Refusals = refusals?.Rows ?? [] },
-            Hosts = new HostsView(status, reports, missing?.Count ?? 0),
+            Hosts = new HostsView(status, reports, missing.Count),
         };
         if (mayWait && view.Hosts.Ready < expected && view.Hosts.Ready + view.Hosts.Settling >= expected)
             return false;
@@ -101,7 +94,7 @@ public static class StatusCommand
         if (alarms.FirstOrDefault(alarm => alarm.Kind == Alarm.CommitsStuck) is { } stuck)
             throw new CliFailure(ExitCode.HostsMissing, stuck.What, stuck.Advice);
         if (expected > 0 && HostCount.Of(status, missing) is var hosts && (hosts.There < expected || (hosts.Missing > 0 && !ignored.Contains(Missing))))
-            throw HostsMissing(hosts, expected, missing ?? [], alarms.FirstOrDefault(alarm => alarm.Kind is Alarm.Probation or Alarm.HostSlow));
+            throw HostsMissing(hosts, expected, missing, alarms.FirstOrDefault(alarm => alarm.Kind is Alarm.Probation or Alarm.HostSlow));
         if (view.Hosts.Ready < expected)
             throw new CliFailure(
                 ExitCode.HostsMissing,

@@ -9,8 +9,6 @@ namespace Checkpoint.Cli.Commands;
 /// <summary>The last step of a rolling upgrade.</summary>
 public static class UpgradeCommand
 {
-    private const string InstallFirst = "install the new release on every host first, one at a time (docs/UPGRADING.md)";
-
     public static Command Build(CommandTree tree)
     {
         var force = new Option<bool>("--force") { Description = "Even if a host is missing; it can then return only with the new release" };
@@ -25,8 +23,7 @@ public static class UpgradeCommand
     private static async Task RunAsync(Invocation invocation, bool isForced, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
-        var before = await link.AskNewerAsync<NodeHosts>(new GetNodeHosts(), cancel) ?? throw CliFailure.Refused(
-            AisStatus.BadOperation, $"nothing was done: {link.HostName} does not report its protocol, like release 0.3", InstallFirst);
+        var before = await link.AskAsync<NodeHosts>(new GetNodeHosts(), cancel);
         await RaiseAsync(link, before, isForced, cancel);
         var protocol = (await link.AskAsync<NodeHosts>(new GetNodeHosts(), cancel)).Protocol;
         if (invocation.Json)
@@ -59,8 +56,8 @@ public static class UpgradeCommand
         catch (CheckpointException refused) when (refused.Status == AisStatus.BadOperation)
         {
             var advice = isForced || before.Rows.Any(row => row.Release?.NewestProtocol == before.Protocol)
-                ? InstallFirst
-                : "start it with the new release, or remove it with 'checkpoint drain NODE'; or add --force";
+                ? $"install the release of {link.HostName} on every host first, one at a time (docs/UPGRADING.md)"
+                : $"start it with the release of {link.HostName}, or remove it with 'checkpoint drain NODE'; or add --force";
             throw CliFailure.Refused(refused.Status, $"nothing was done: {refused.Reason}", advice);
         }
     }

@@ -33,7 +33,7 @@ public static class UsersCommand
             "--databases", "Give the user N databases in all. The added ones have the right of database 0, to CHECKPOINT.1 and so on", "N");
         var keeps = new Option<bool>("--keep-old-password") { Description = "With a new password: the present one works too" };
         var drops = new Option<bool>("--drop-old-password") { Description = "End a change that began with --keep-old-password" };
-        var force = new Option<bool>("--force") { Description = "Accept a name that looks like a mistake, and ask no host for the protocol" };
+        var force = new Option<bool>("--force") { Description = "Accept a name that looks like a mistake" };
         var command = new Command("set", "Add or change a user; hosts notice within a second")
         {
             file, name, rights, databases, renews, reads, keeps, drops, force,
@@ -52,8 +52,6 @@ public static class UsersCommand
                 DropsOldPassword = parsed.GetValue(drops),
                 AcceptsAnyName = parsed.GetValue(force),
             };
-            if (change.KeepsOldPassword && !parsed.GetValue(force))
-                await RequireProtocol6Async(invocation, path, cancel);
             string? made = null;
             UsersEditor.Change(path, change.Name, old =>
             {
@@ -71,9 +69,9 @@ public static class UsersCommand
         var checkpoint = new Argument<string>("CHECKPOINT") { Description = "A checkpoint that a user may write" };
         var size = new Argument<string>("SIZE") { Description = "Such as 256MiB, or 'none'" };
         var cache = new Option<bool>("--cache") { Description = "At the limit, evict the keys that were written longest ago" };
-        var force = new Option<bool>("--force") { Description = "Ask no host whether the cluster has protocol 6" };
+        var force = new Option<bool>("--force") { Description = "Has no effect; accepted for scripts written for 0.9" };
         var command = new Command("limit", "Limit the memory of a database, or make it a cache") { file, checkpoint, size, cache, force };
-        tree.SetAction(command, async (invocation, parsed, cancel) =>
+        tree.SetAction(command, (invocation, parsed, _) =>
         {
             var path = parsed.GetRequiredValue(file);
             var name = parsed.GetRequiredValue(checkpoint);
@@ -81,10 +79,9 @@ public static class UsersCommand
             var before = UsersEditor.Read(path);
             if (!before.Users.Any(user => user.Grants.Contains(new(name, MayWrite: true))) && before.Limits.All(old => old.Name != name))
                 throw new CliFailure(ExitCode.Usage, $"no user of {path} may write {name}", $"'checkpoint users list {path}' shows the rights");
-            if (limit is not null && !parsed.GetValue(force))
-                await RequireProtocol6Async(invocation, path, cancel);
             UsersEditor.ChangeLimit(path, name, limit);
             Print(invocation, path, user => user.Grants.Any(grant => grant.Name == name));
+            return Task.CompletedTask;
         });
         return command;
     }
@@ -128,30 +125,6 @@ public static class UsersCommand
         return bytes >= DatabaseLimit.MinBytes
             ? new(name, bytes, isCache)
             : throw new CliFailure(ExitCode.Usage, $"a limit must be at least {SizeText.Of(DatabaseLimit.MinBytes)}, or 'none'");
-    }
-
-    /// <summary>A host of release 0.4 could not start with the file, and one may run or return until the cluster has protocol 6.</summary>
-    private static async Task RequireProtocol6Async(Invocation invocation, string path, CancellationToken cancel)
-    {
-        if (File.Exists(path) && UsersEditor.Read(path).NeedsProtocol6)
-            return;
-        const string Need = "a limit or a second password needs host protocol 6, because release 0.4 cannot read it";
-        int? protocol;
-        try
-        {
-            await using var link = await invocation.ConnectAsync(cancel);
-            protocol = await link.ProtocolAsync(cancel);
-        }
-        catch (CliFailure failure) when (failure.ExitCode == ExitCode.Unreachable)
-        {
-            throw new CliFailure(
-                failure.ExitCode,
-                $"{Need}, and no host could be asked: {failure.Message}",
-                "name a host with --socket or --host. If no host of release 0.4 will ever read this file, add --force");
-        }
-
-        if (protocol is not >= ProtocolFor.RedisLimits)
-            throw CliFailure.Refused(AisStatus.NotSupported, $"{Need}; nothing was changed", "upgrade every host, then run 'checkpoint upgrade'");
     }
 
     private static async Task<byte[]> ReadPasswordAsync(Terminal terminal, CancellationToken cancel)

@@ -29,7 +29,7 @@ public sealed class HostLink : IAsyncDisposable
     private readonly SessionProtocol.Welcome _welcome;
     private readonly EndPoint _reached;
     private HostLink? _forLongNames;
-    private Task<int?>? _protocol;
+    private Task? _declared;
 
     private HostLink(GatewayGreeting greeting, HostPlace place, HostStart start, TimeBudget budget, TimeProvider clock)
     {
@@ -77,7 +77,7 @@ public sealed class HostLink : IAsyncDisposable
             var patience = TimeSpan.FromTicks(Math.Clamp(AisTime.ToTimeSpan(spell.Left).Ticks, TimeSpan.TicksPerMillisecond, longest.Ticks));
             try
             {
-                // An operator meets checkpoints of every program: as B.1, also on hosts of earlier releases, any name can be opened.
+                // An operator meets checkpoints of every program: as B.1, any name can be opened.
                 var hello = new SessionProtocol.Hello(SessionProtocol.Version, $"checkpoint-cli {Environment.ProcessId}", AisVersion.B11, profile);
                 return new HostLink(await place.GreetAsync(hello, patience, clock, cancel), place, start, budget, clock);
             }
@@ -167,42 +167,32 @@ public sealed class HostLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Asked last: a host from before this question ends the connection, and then it is not known.</summary>
-    public async Task<T?> AskNewerAsync<T>(SessionProtocol.Command question, CancellationToken cancel)
-        where T : SessionProtocol.Result
+    /// <summary>For commands that send content, because hosts of 0.9 may still run a cluster that cannot store it.</summary>
+    /// <exception cref="CliFailure">The cluster's protocol is older than this release speaks.</exception>
+    public async Task RequireProtocolAsync(CancellationToken cancel)
     {
-        try
+        var protocol = await CallAsync(ProtocolAsync, cancel);
+        if (protocol < HostProtocol.Oldest)
         {
-            return await TryAskAsync<T>(question, cancel);
+            throw CliFailure.Refused(
+                AisStatus.NotSupported,
+                $"{HostName} runs a cluster of host protocol {protocol}, and this command needs {HostProtocol.Oldest}; nothing was changed",
+                "once all its hosts run 0.9, run 'checkpoint upgrade' there");
         }
-        catch (CliFailure closed) when (closed.ExitCode == ExitCode.Unreachable)
-        {
-            return null;
-        }
-    }
 
-    /// <summary>The cluster's host protocol; null if this host is older than release 0.4.</summary>
-    public Task<int?> ProtocolAsync(CancellationToken cancel)
-    {
-        return _protocol ??= AskAsync();
-
-        // On a second connection, since an older host ends it.
-        async Task<int?> AskAsync()
+        async ValueTask<int> ProtocolAsync(CheckpointClient client)
         {
-            await using var second = await ConnectAsync([_place], _start, _budget, _clock, cancel);
-            return (await second.AskNewerAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel))?.Protocol;
+            var hosts = await client.Calls.CallAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
+            return hosts.Protocol > 0 ? hosts.Protocol : throw new CheckpointException(AisStatus.TryAgain, $"{HostName} has no view yet");
         }
     }
 
-    /// <summary>Before protocol 6 it is false. Exports then keep the format that release 0.4 can read.</summary>
-    public async Task<bool> HasRedisKeysAsync(Func<CheckpointName, bool> isChosen, CancellationToken cancel)
-    {
-        var protocol = await ProtocolAsync(cancel);
-        if (protocol is null or < ProtocolFor.RedisExports)
-            return false;
-        var tagged = await AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListTaggedCheckpoints(), cancel);
-        return tagged.Rows.Any(row => !row.Unlinked && isChosen(row.Name));
-    }
+    /// <summary>
+    /// Call it before Redis keys are read. A host of 0.9 takes a session that has not asked this question for an older command line: it
+    /// converts collections, and refuses to export keys above 64 MiB.
+    /// </summary>
+    public Task DeclareAllFormatsAsync(CancellationToken cancel) =>
+        _declared ??= AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListVersion3Checkpoints(), cancel);
 
     /// <returns>Null if the checkpoint was deleted meanwhile.</returns>
     public async Task<SessionProtocol.ReplicasCompared?> CompareAsync(IncarnationId incarnation, CancellationToken cancel)
@@ -287,12 +277,6 @@ public sealed class HostLink : IAsyncDisposable
             return true;
         }
     }
-
-    /// <inheritdoc cref="SessionProtocol.ListRaised" path="/param"/>
-    internal async Task<IReadOnlyList<SessionProtocol.RaisedRow>> ListRaisedAsync(CheckpointName? name, CancellationToken cancel) =>
-        await ProtocolAsync(cancel) >= ProtocolFor.RaisedLimits
-            ? (await AskAsync<SessionProtocol.RaisedList>(new SessionProtocol.ListRaised(name), cancel)).Rows
-            : [];
 
     public async ValueTask DisposeAsync()
     {

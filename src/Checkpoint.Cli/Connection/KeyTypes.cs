@@ -10,17 +10,14 @@ public sealed class KeyTypes
 
     public bool HasCollections => _stored.Count > 0;
 
-    /// <summary>It finds none before host protocol 6.</summary>
     public static async Task<KeyTypes> ReadAsync(HostLink link, ICheckpoint opened, CancellationToken cancel)
     {
         var types = new KeyTypes();
-        var hasKeys = await link.HasRedisKeysAsync(opened.Name.Equals, cancel);
-        if (!hasKeys)
+        await link.DeclareAllFormatsAsync(cancel);
+        var tagged = await link.AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListTaggedCheckpoints(), cancel);
+        if (!tagged.Rows.Any(row => !row.Unlinked && row.Name.Equals(opened.Name)))
             return types;
 
-        // Without this question a host takes us for an older release, and gives us collections in their oldest encoding.
-        if (await link.ProtocolAsync(cancel) >= ProtocolFor.StreamExports)
-            await link.AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListVersion3Checkpoints(), cancel);
         var cursor = 0u;
         do
         {

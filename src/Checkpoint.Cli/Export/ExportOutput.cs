@@ -53,9 +53,6 @@ internal sealed class ExportOutput : IDisposable
 
     public Stream Stream { get; }
 
-    /// <inheritdoc cref="ExportWriter.Seekable"/>
-    public Stream? Seekable => _packed is null ? _file?.Seekable : null;
-
     /// <summary>Then nothing else may be written there.</summary>
     public bool IsStandardOutput { get; }
 

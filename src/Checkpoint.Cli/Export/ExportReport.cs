@@ -14,7 +14,7 @@ internal sealed class ExportReport(string path)
     /// <summary>The ephemeral sections of the service's own checkpoint: one for each leader.</summary>
     public int Leaders { get; set; }
 
-    /// <summary>The last loss that the host knows; null also for a host of an earlier release.</summary>
+    /// <summary>The last loss that the host knows.</summary>
     public SessionProtocol.Loss? LastLoss { get; set; }
 
     /// <summary>All names that the hosts have, including those that were not requested or could not be read.</summary>
@@ -45,8 +45,6 @@ internal sealed class ExportReport(string path)
 
     private IEnumerable<string> AllNotes()
     {
-        foreach (var checkpoint in Checkpoints.Where(checkpoint => !checkpoint.IsOneMoment))
-            yield return $"{checkpoint.Name} was read in parts while it may have changed: its export is not a consistent snapshot";
         foreach (var note in Notes)
             yield return note;
         if (Ephemeral > 0)
@@ -66,7 +64,7 @@ internal sealed class ExportReport(string path)
             json.WriteString("safCkpt", checkpoint.Name.ToString());
             json.WriteNumber("sections", checkpoint.Sections);
             json.WriteNumber("bytes", checkpoint.Bytes);
-            json.WriteBoolean("oneMoment", checkpoint.IsOneMoment);
+            json.WriteBoolean("oneMoment", true);
             json.WriteNumber("corruptedLeftOut", checkpoint.Corrupted);
             json.WriteEndObject();
         }

@@ -6,12 +6,6 @@ namespace Checkpoint.Cli.Export;
 /// <param name="Changed">Its sections that come twice in the file, or were deleted while it was made: the first time does not count.</param>
 public sealed record PlannedCheckpoint(ExportRecord.Checkpoint Checkpoint, HashSet<SectionId> Changed)
 {
-    /// <summary>The oldest host protocol that can store the types and fencing numbers of its sections.</summary>
-    public int Protocol { get; private set; } = HostProtocol.Implied;
-
-    /// <summary>A key that needs <see cref="Protocol"/>.</summary>
-    public SectionId NewestKey { get; private set; }
-
     /// <summary>Its place among the checkpoints of the file.</summary>
     public int Index { get; init; }
 
@@ -19,14 +13,6 @@ public sealed record PlannedCheckpoint(ExportRecord.Checkpoint Checkpoint, HashS
     public long Sections { get; set; }
 
     public long Bytes { get; set; }
-
-    public void Require(int protocol, SectionId key)
-    {
-        if (protocol <= Protocol)
-            return;
-        Protocol = protocol;
-        NewestKey = key;
-    }
 }
 
 /// <summary>What an export file has, known after it was read once to its end: so nothing is changed for the sake of a damaged one.</summary>
@@ -83,21 +69,7 @@ public static class ImportPlan
     {
         to.Sections++;
         to.Bytes += large?.Size ?? section.Data.Length;
-        if (section.Tag.IsNone)
-            return;
         if (!Enum.IsDefined(RedisKeys.TypeOf(section.Tag.Type)))
             throw new WireFormatException($"has a Redis key of the unknown type {section.Tag.Type}, so it is damaged or of a later release");
-        to.Require(ProtocolOf(section, isLarge: large is not null), section.Id);
-    }
-
-    /// <summary>An import writes a key anew for an older cluster, unless the key is large or would lose its consumer groups.</summary>
-    private static int ProtocolOf(ExportRecord.Section section, bool isLarge)
-    {
-        var type = section.Tag.Type;
-        var asStored = RedisKeys.ProtocolOf(type, section.Data.Span);
-        if (isLarge)
-            return Math.Max(asStored, ProtocolFor.LargeCollections);
-        var hasGroups = asStored >= ProtocolFor.ConsumerGroups && CollectionValue.Open(type, section.Data) is StreamEntries { Groups.Count: > 0 };
-        return hasGroups ? asStored : RedisKeys.ProtocolOf(type);
     }
 }

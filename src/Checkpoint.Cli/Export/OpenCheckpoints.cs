@@ -19,8 +19,7 @@ internal static class OpenCheckpoints
     {
         var open = await OpenOnesAsync(link, names, cancel);
 
-        var mayClose = open.Count > 0 && open.TrueForAll(detail => detail.RetentionDuration >= SessionProtocol.CloseUnused.RetentionMin)
-            && await link.ProtocolAsync(cancel) >= ProtocolFor.RedisExports;
+        var mayClose = open.Count > 0 && open.TrueForAll(detail => detail.RetentionDuration >= SessionProtocol.CloseUnused.RetentionMin);
         var began = clock.GetTimestamp();
         while (mayClose && open.Count > 0 && clock.GetElapsedTime(began) < Patience)
         {

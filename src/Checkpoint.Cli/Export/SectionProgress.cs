@@ -5,7 +5,7 @@ namespace Checkpoint.Cli.Export;
 /// <summary>How far an export or import is: one line on standard error that rewrites itself, on a terminal only, and is gone at the end.</summary>
 public sealed class SectionProgress(Terminal terminal, int checkpoints) : IExportProgress, IDisposable
 {
-    private const string ClearLine = "\r\e[K";
+    internal const string ClearLine = "\r\e[K";
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 

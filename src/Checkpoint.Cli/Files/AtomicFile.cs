@@ -24,7 +24,7 @@ internal sealed class AtomicFile : IDisposable
         (_path, _cancel) = (Path.GetFullPath(path), cancel);
         _directory = Path.GetDirectoryName(_path)!;
         PartialPath = Path.Combine(_directory, $"checkpoint-{Guid.NewGuid():N}.partial");
-        var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0, UnixCreateMode = mode };
+        var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0, UnixCreateMode = mode };
         _file = new FileStream(PartialPath, how);
         _onCancel = cancel.Register(DeletePartial);
         Stream = new DescriptorStream(FileCalls.DescriptorOf(_file));
@@ -32,9 +32,6 @@ internal sealed class AtomicFile : IDisposable
 
     /// <summary>Unbuffered.</summary>
     public Stream Stream { get; }
-
-    /// <summary>The same bytes. Its position is independent of that of <see cref="Stream"/>.</summary>
-    public Stream Seekable => _file;
 
     /// <summary>Where the content is until <see cref="Commit"/>.</summary>
     public string PartialPath { get; }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Client;
-using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Cli.Export;
 
@@ -14,9 +13,6 @@ namespace Checkpoint.Cli.Export;
 /// <param name="retentionMin">Nanoseconds. A shorter retention is raised to it; the creation attributes stay.</param>
 public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointName> replaced, string? kept, long retentionMin, Terminal terminal)
 {
-    /// <summary>Single creates in flight.</summary>
-    private const int CallsMax = 256;
-
     /// <summary>Creates in one transaction.</summary>
     private const int BatchMax = 1024;
 
@@ -28,15 +24,6 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private readonly ImportSteps _steps = new();
     private List<ContentOp> _batch = [];
     private long _batchBytes;
-
-    /// <summary>The host protocol of the cluster.</summary>
-    public required int Protocol { get; init; }
-
-    /// <summary>The hosts create many sections in one update.</summary>
-    public bool SendsBatches => Protocol >= ProtocolFor.Transactions;
-
-    /// <summary>The hosts can raise limits. Otherwise a checkpoint is created with its present ones.</summary>
-    public bool RaisesLimits => Protocol >= ProtocolFor.RaisedLimits;
 
     /// <summary>So far.</summary>
     public int Sections { get; private set; }
@@ -116,7 +103,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
                     progress.AddBytes(piece.Data.Length);
                     break;
                 case ExportRecord.Section section:
-                    await AddAsync(target, ForProtocol(section, Protocol), cancel);
+                    await AddAsync(target, section, cancel);
                     progress.AddSection(section.Data.Length);
                     break;
             }
@@ -178,7 +165,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             await link.CallAsync(client => client.UnlinkAsync(checkpoint.Name, cancel), cancel);
         }
 
-        var first = RaisesLimits ? checkpoint.LimitsAtCreation : null;
+        var first = checkpoint.LimitsAtCreation;
         var attributes = first?.ApplyTo(checkpoint.Attributes) ?? checkpoint.Attributes;
         var made = await link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
         target.Opened = made;
@@ -200,7 +187,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private async Task AddAsync(Target target, ExportRecord.Section section, CancellationToken cancel)
     {
         var bytes = section.Id.Length + section.Data.Length;
-        if (_batch.Count == (SendsBatches ? BatchMax : CallsMax) || _batchBytes + bytes > ImportSteps.BytesMax)
+        if (_batch.Count == BatchMax || _batchBytes + bytes > ImportSteps.BytesMax)
             await FlushAsync(target, cancel);
         _batch.Add(Op(section));
         _batchBytes += bytes;
@@ -223,7 +210,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         if (batch.Count == 0)
             return;
         Sections += batch.Count;
-        if (SendsBatches && batch.OfType<ContentOp.CreateSection>().ToList() is { Count: > 0 } creates)
+        if (batch.OfType<ContentOp.CreateSection>().ToList() is { Count: > 0 } creates)
         {
             batch.RemoveAll(op => op is ContentOp.CreateSection);
             batch.Add(new ContentOp.Transaction([], creates));
@@ -245,17 +232,6 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
                 batch.RemoveAt(index);
         if (refused is not null)
             throw new CheckpointException(refused.Status, $"{checkpoint.Name}: {refused.Reason}");
-    }
-
-    /// <summary>A collection whose pages are too new for the cluster is written anew.</summary>
-    internal static ExportRecord.Section ForProtocol(ExportRecord.Section section, int protocol)
-    {
-        if (section.Tag.IsNone || RedisKeys.ProtocolOf(section.Tag.Type, section.Data.Span) <= protocol)
-            return section;
-        var image = CollectionValue.Open(section.Tag.Type, section.Data).ToImage(RedisKeys.TreeVersionOf(protocol));
-        return image.Size <= RedisKeys.ValueMaxBytes
-            ? section with { Data = image.Pieces(int.MaxValue).Single(), Tag = section.Tag with { Type = image.StoredType } }
-            : throw CliFailure.Refused(AisStatus.NotSupported, $"the key {section.Id} would exceed 64 MiB in this cluster", "shorten it, and export again");
     }
 
     private static ContentOp Op(ExportRecord.Section section) => section.Id.IsDefault

@@ -28,21 +28,19 @@ internal static class ReplacedBackup
     /// <summary>Whether their successors can be made is known when they are gone.</summary>
     /// <returns>Notes for the user.</returns>
     public static async Task<List<string>> KeepAsync(
-        HostLink link, IReadOnlySet<CheckpointName> replaced, string? kept, Terminal terminal, CancellationToken cancel)
+        HostLink link, IReadOnlySet<CheckpointName> replaced, string? kept, Invocation invocation, CancellationToken cancel)
     {
         Check(kept);
         List<string> notes = [$"what was there before is in {kept}"];
         try
         {
-            using var progress = new SectionProgress(terminal, replaced.Count);
+            using var progress = new SectionProgress(invocation.Terminal, replaced.Count);
             using var file = new AtomicFile(kept, AtomicFile.OwnerOnly, cancel);
-            using var writer = new ExportWriter(file.Stream) { Seekable = file.Seekable, Progress = progress };
-            await SnapshotExporter.ChooseFormatAsync(link, writer, replaced.Contains, cancel);
+            using var writer = new ExportWriter(file.Stream) { Progress = progress };
+            var exporter = new SnapshotExporter(invocation, link, writer);
             foreach (var row in (await link.ListCurrentAsync(cancel)).Where(row => replaced.Contains(row.Name)))
-                await KeepAsync(new SnapshotExporter(link, writer, row), notes, cancel);
+                await KeepAsync(exporter, row, notes, cancel);
             writer.Finish();
-            if (writer.Warning is { } warning)
-                notes.Add(warning);
             file.Commit(replaces: false);
             return notes;
         }
@@ -56,11 +54,12 @@ internal static class ReplacedBackup
         new(ExitCode.LocalFile, $"{kept} cannot be written: {fault.Message}; nothing was changed");
 
     /// <summary>Content that is lost already is no reason to refuse a restore.</summary>
-    private static async Task KeepAsync(SnapshotExporter exporter, List<string> notes, CancellationToken cancel)
+    private static async Task KeepAsync(
+        SnapshotExporter exporter, SessionProtocol.CheckpointRow row, List<string> notes, CancellationToken cancel)
     {
         try
         {
-            await exporter.RunAsync(cancel);
+            await exporter.RunAsync(row, cancel);
         }
         catch (UnreadableException unreadable) when (unreadable.IsLost)
         {
@@ -68,7 +67,8 @@ internal static class ReplacedBackup
         }
         catch (UnreadableException unreadable)
         {
-            throw CliFailure.Refused(unreadable.Status, $"{unreadable.Message}; nothing was changed", "to give that content up, delete it with 'checkpoint unlink'");
+            throw CliFailure.Refused(
+                unreadable.Status, $"{unreadable.Message}; nothing was changed", "run this through a host that has the content");
         }
     }
 }

@@ -10,22 +10,17 @@ internal sealed class KeyCopier(HostLink link, ICheckpoint target, MigrationRepo
 {
     public async Task CopyAsync(RedisSource source, CancellationToken cancel)
     {
-        var protocol = await link.ProtocolAsync(cancel) ?? HostProtocol.Implied;
-        foreach (var batch in KeyBatches.Of(ChangesOf(source, protocol)))
+        foreach (var batch in KeyBatches.Of(ChangesOf(source)))
             await WriteAsync([.. batch.DistinctBy(key => key.Change!.Id)], cancel);
     }
 
-    private IEnumerable<SourceKey> ChangesOf(RedisSource source, int protocol)
+    private IEnumerable<SourceKey> ChangesOf(RedisSource source)
     {
         foreach (var key in source.ReadAll())
         {
             if (key.Change is null)
             {
                 report.NotCopied[key.Text] = key.Problem!;
-            }
-            else if (RedisKeys.ProtocolOf(key.Change.Tag.Type) > protocol)
-            {
-                report.NotCopied[key.Text] = "this cluster cannot store its type yet: upgrade every host, then run 'checkpoint upgrade'";
             }
             else if (!report.Copied.Contains(key.Change.Id))
             {
@@ -47,7 +42,7 @@ internal sealed class KeyCopier(HostLink link, ICheckpoint target, MigrationRepo
             report.Copied.UnionWith(batch.Select(key => key.Change!.Id));
             report.Bytes += batch.Sum(key => key.Large?.Size ?? key.Change!.DataBytes);
         }
-        catch (CheckpointException refused) when (isLarge && refused.Status is not (AisStatus.Timeout or AisStatus.TryAgain))
+        catch (CheckpointException refused) when (isLarge && !refused.Status.IsTransient())
         {
             // The hosts may still take the keys that are smaller than this one.
             report.NotCopied[batch.Single().Text] = refused.Reason ?? $"{refused.Status}";

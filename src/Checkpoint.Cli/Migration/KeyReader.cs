@@ -31,7 +31,8 @@ internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, Time
         ReadSizes([.. keys.Where(key => key.IsReadable)]);
         foreach (var group in GroupsOf(keys))
         {
-            Ask(group.FindAll(key => key.Type?.Type == KeyType.Stream), key => ["XINFO", "STREAM", key.Name], TakeStream);
+            var streams = group.FindAll(key => key.Type?.Type == KeyType.Stream);
+            Ask(streams, key => ["XINFO", "STREAM", key.Name], (key, info) => key.Stream = new(info));
             if (group is [{ IsReadable: true, Size: > ReplyBytes } large])
                 ReadInChunks(large);
             else
@@ -51,13 +52,6 @@ internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, Time
         key.IsGone = reply.Text == "none";
         if (key.Type is null)
             key.Problem = $"the type {ByteText.Of(reply.Bytes)} is not supported";
-    }
-
-    private void TakeStream(Key key, RedisReply info)
-    {
-        key.Stream = new(info, limits.TreeVersion);
-        if (key.Stream.HasGroups && limits.Protocol < ProtocolFor.ConsumerGroups)
-            key.Problem = "the stream has consumer groups: upgrade every host, then run 'checkpoint upgrade'";
     }
 
     private void ReadConsumerGroups(Key key)
@@ -250,14 +244,14 @@ internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, Time
                 return new(name, null, Problem);
             if (Type!.Type == KeyType.Text)
                 return KeyOf((byte)KeyType.Text, SourceType.Joined(strings));
-            var collection = stream?.Collect() ?? Type.Collect(strings, limits.TreeVersion);
+            var collection = stream?.Collect() ?? Type.Collect(strings);
             return KeyOf(collection) with { Elements = collection };
         }
 
         private SourceKey KeyOf(CollectionValue collection)
         {
             if (!collection.IsLarge && collection.Size <= RedisKeys.ValueMaxBytes)
-                return KeyOf((byte)collection.Type, collection.Encode(mayPage: false).Data);
+                return KeyOf((byte)collection.Type, collection.Encode().Data);
             var image = collection.ToImage();
             if (limits.ProblemOf(collection.Type, image.Size) is { } problem)
                 return new(name, null, problem);

@@ -4,9 +4,9 @@ namespace Checkpoint.Cli.Migration;
 
 /// <summary>A stream of a Redis, as far as it has been read.</summary>
 /// <param name="info">The reply to XINFO STREAM.</param>
-internal sealed class SourceStream(RedisReply info, TreeVersion newest)
+internal sealed class SourceStream(RedisReply info)
 {
-    private readonly StreamEntries _entries = (StreamEntries)CollectionValue.Empty(KeyType.Stream, newest);
+    private readonly StreamEntries _entries = (StreamEntries)CollectionValue.Empty(KeyType.Stream);
     private readonly StreamId _lastId = IdOf(info.Field("last-generated-id"));
 
     // Redis has these two from version 7 on.

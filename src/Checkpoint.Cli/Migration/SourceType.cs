@@ -32,9 +32,9 @@ internal sealed record SourceType(KeyType Type, string LengthCommand, Func<byte[
         Type == KeyType.SortedSet ? [ChunkCommand, key, first, last, "WITHSCORES"] : [ChunkCommand, key, first, last];
 
     /// <param name="strings">Those of all replies, in their order.</param>
-    public CollectionValue Collect(List<byte[]> strings, TreeVersion newest)
+    public CollectionValue Collect(List<byte[]> strings)
     {
-        var collection = CollectionValue.Empty(Type, newest);
+        var collection = CollectionValue.Empty(Type);
         var stringsPerElement = Type is KeyType.Hash or KeyType.SortedSet ? 2 : 1;
         foreach (var element in strings.Chunk(stringsPerElement))
             Add(collection, element);

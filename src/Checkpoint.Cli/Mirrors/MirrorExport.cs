@@ -5,7 +5,7 @@ using Checkpoint.Cli.Export;
 namespace Checkpoint.Cli.Mirrors;
 
 /// <summary>Reads a mirror's copy as an export, without a file: a promotion must not fail for a full disk.</summary>
-internal sealed class MirrorExport(HostLink mirror, NamePatterns names)
+internal sealed class MirrorExport(Invocation invocation, HostLink mirror, NamePatterns names)
 {
     private const int BufferBytes = 4 << 20;
 
@@ -33,11 +33,12 @@ internal sealed class MirrorExport(HostLink mirror, NamePatterns names)
     {
         try
         {
-            using var writer = new ExportWriter(pipe.AsStream()) { HasRaisedLimits = true };
+            using var writer = new ExportWriter(pipe.AsStream());
+            var exporter = new SnapshotExporter(invocation, mirror, writer);
             Corrupted = 0;
             foreach (var row in (await mirror.ListCurrentAsync(cancel)).Where(row => names.Match(row.Name)))
             {
-                var written = await new SnapshotExporter(mirror, writer, row).RunAsync(cancel);
+                var written = await exporter.RunAsync(row, cancel);
                 Corrupted += written!.Corrupted; // A promoted mirror deletes nothing.
             }
 

@@ -132,13 +132,13 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
     {
         // The last round may have brought further names.
         var replaced = (await CheckTargetAsync(status, cancel)).Select(row => row.Name).ToHashSet();
-        var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(target, replaced, backup, invocation.Terminal, cancel) : [];
-        var export = new MirrorExport(mirror, _names);
+        var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(target, replaced, backup, invocation, cancel) : [];
+        var export = new MirrorExport(invocation, mirror, _names);
         IReadOnlyList<PlannedCheckpoint> plan = [];
         await export.ReadAsync(file => Task.Run(() => plan = ImportPlan.Of(file), cancel), cancel);
         _checkpoints = plan.Count;
         Say($"importing {plan.Count} checkpoints, {SizeText.Of(plan.Sum(planned => planned.Bytes))}, through {target.HostName}");
-        var importer = new CheckpointImporter(target, replaced, backup, choices.RetentionMin, invocation.Terminal) { Protocol = ProtocolFor.Mirrors };
+        var importer = new CheckpointImporter(target, replaced, backup, choices.RetentionMin, invocation.Terminal);
         await export.ReadAsync(file => importer.RunAsync(file, plan, cancel), cancel);
         await _target.RaiseFencingNumbersAsync(cancel);
 

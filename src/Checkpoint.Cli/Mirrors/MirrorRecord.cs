@@ -13,10 +13,8 @@ internal static class MirrorRecord
         if (link.IsMirror)
             throw new CliFailure(
                 ExitCode.Usage, $"{link.HostName} is a mirror; nothing was changed", "run this at a host of the mirrored cluster");
-        var mirrors = await link.ProtocolAsync(cancel) >= ProtocolFor.Mirrors
-            ? await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel)
-            : null;
-        if (mirrors?.Rows.Any(report => report.Name == name) != true)
+        var mirrors = await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel);
+        if (!mirrors.Rows.Any(report => report.Name == name))
             throw CliFailure.Refused(AisStatus.NotExist, $"this cluster has no mirror {name}", "'checkpoint status' shows its mirrors");
 
         var reports = await link.CallAsync(client => client.OpenAsync(MirrorReport.Checkpoint, cancel: cancel), cancel);

@@ -22,7 +22,7 @@ internal sealed class OwnContent(HostLink mirror, HostLink target)
     private async Task<long> CreationTimeAsync(CheckpointRow copy, CancellationToken cancel)
     {
         var chunk = await mirror.AskAsync<SnapshotChunk>(new ReadSnapshot(copy.Incarnation, 0, Synchronizes: false), cancel);
-        using var nowhere = new ExportWriter(Stream.Null) { HasRaisedLimits = true };
+        using var nowhere = new ExportWriter(Stream.Null);
         var dump = new DumpCopy(nowhere, _ => true);
         dump.Add(chunk.Bytes);
         return dump.Checkpoints[0].Created;

@@ -94,21 +94,20 @@ internal sealed class PromotionSource(HostLink mirror, TimeProvider clock, Actio
         }
         catch (CheckpointException refused)
         {
-            var advice = Names is null ? ForceAdvice : $"with names, its hosts and the mirror need release 0.9; {ForceAdvice}";
             throw refused.Status == AisStatus.Busy
                 ? CliFailure.Refused(
                     refused.Status, $"nothing was done. At the first site, {refused.Reason}", "stop them, and the Redis clients")
                 : CliFailure.Refused(
-                    AisStatus.Unavailable, $"nothing was done. The first cluster does not answer: {refused.Reason}", advice);
+                    AisStatus.Unavailable, $"nothing was done. The first cluster does not answer: {refused.Reason}", ForceAdvice);
         }
     }
 
-    /// <returns>Null if the mirror has restarted since, is of release 0.8, or was stopped by a forced promotion.</returns>
+    /// <returns>Null if the mirror has restarted since, or was stopped by a forced promotion.</returns>
     private async Task<PromotionPrepared?> RecallAsync(CancellationToken cancel)
     {
         try
         {
-            return await mirror.AskNewerAsync<PromotionPrepared>(new GetPreparation(), cancel);
+            return await mirror.AskAsync<PromotionPrepared>(new GetPreparation(), cancel);
         }
         catch (CheckpointException unknown) when (unknown.Status == AisStatus.NotExist)
         {

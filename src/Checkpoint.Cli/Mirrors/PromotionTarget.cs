@@ -87,11 +87,11 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         }
     }
 
-    /// <summary>A host of release 0.8 does not tell its limit.</summary>
     private async Task RequireCountAsync(int count, CancellationToken cancel)
     {
         var limits = await link.AskAsync<NodeLimits>(new GetNodeLimits(), cancel);
-        if (limits.Rows.FirstOrDefault(row => row.Key == LimitRow.CheckpointsMax) is { } limit && count > limit.Effective)
+        var limit = limits.Rows.Single(row => row.Key == LimitRow.CheckpointsMax);
+        if (count > limit.Effective)
         {
             throw CliFailure.Refused(
                 AisStatus.NoResources,
@@ -126,8 +126,7 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         const string NameOne = "name a host of the second site with --socket or --host, and the mirror with --data";
         if (link.IsMirror)
             throw new CliFailure(ExitCode.Usage, $"the target {link.HostName} is a mirror", NameOne);
-        if (await link.ProtocolAsync(cancel) is null or < ProtocolFor.Mirrors)
-            throw CliFailure.Refused(AisStatus.NotSupported, "the target's protocol is too old", "upgrade its hosts, then run 'checkpoint upgrade' there");
+        await link.RequireProtocolAsync(cancel);
         var own = await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel);
         if (own.Cluster == mirror.Cluster)
             throw new CliFailure(ExitCode.Usage, $"the target {link.HostName} is of the mirrored cluster itself", NameOne);

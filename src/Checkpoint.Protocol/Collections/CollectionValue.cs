@@ -21,7 +21,7 @@ public abstract class CollectionValue
     /// <summary>A rebuild delays the other commands on the key, so a collection with more bytes of entries only reuses its free pages.</summary>
     private const int RebuiltMaxBytes = 8 << 20;
 
-    /// <summary>Where compaction is possible, a collection is rebuilt only if its used pages have no more bytes than this.</summary>
+    /// <summary>A collection whose used pages have more bytes than this is compacted, and not rebuilt.</summary>
     private const int UncompactedMaxBytes = 256 << 10;
 
     private protected CollectionValue(KeyType type, PagedTree tree)
@@ -66,37 +66,27 @@ public abstract class CollectionValue
     /// <summary>As a flat value has them.</summary>
     private protected virtual IEnumerable<TreeEntry> FlatEntries => Tree.Range(0, Tree.Count);
 
-    // These three are overloads instead of optional parameters, because programs built against release 0.6 need their signatures.
-    public static CollectionValue Empty(KeyType type) => Empty(type, TreeVersion.First);
-
-    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole) => Open(stored, whole, TreeVersion.First);
-
-    public static CollectionValue Open(byte stored, RangeReader read) => Open(stored, read, TreeVersion.First);
-
-    /// <param name="newest">The newest version that its pages may get.</param>
-    public static CollectionValue Empty(KeyType type, TreeVersion newest) => Of(type, new([], newest));
+    public static CollectionValue Empty(KeyType type) => Of(type, new([]));
 
     /// <param name="stored">The type in the section's tag.</param>
-    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole, TreeVersion newest)
+    public static CollectionValue Open(byte stored, ReadOnlyMemory<byte> whole)
     {
         if (RedisKeys.IsPaged(stored))
-            return Open(stored, Read, newest).Within(whole.Length);
-        return Of(RedisKeys.TypeOf(stored), new(EntriesOf(whole), newest));
+            return Open(stored, Read).Within(whole.Length);
+        return Of(RedisKeys.TypeOf(stored), new(EntriesOf(whole)));
 
         ReadOnlyMemory<byte> Read(long offset, int length) =>
             offset + length <= whole.Length ? whole.Slice((int)offset, length) : throw new WireFormatException("a page lies beyond its end");
     }
 
     /// <summary>Opens a paged one, of which only the needed pages are read.</summary>
-    public static CollectionValue Open(byte stored, RangeReader read, TreeVersion newest) =>
-        Of(RedisKeys.TypeOf(stored), new(read, newest));
+    public static CollectionValue Open(byte stored, RangeReader read) => Of(RedisKeys.TypeOf(stored), new(read));
 
     /// <summary>The whole section. It reads all pages.</summary>
-    /// <param name="mayPage">False keeps even a large one flat, as protocol 5 needs it.</param>
     /// <returns>The type for the section's tag, and the bytes.</returns>
-    public (byte Stored, ReadOnlyMemory<byte> Data) Encode(bool mayPage)
+    public (byte Stored, ReadOnlyMemory<byte> Data) Encode()
     {
-        if (!mayPage || !IsLarge)
+        if (!IsLarge)
         {
             var flat = new WireWriter();
             foreach (var entry in FlatEntries)
@@ -109,14 +99,11 @@ public abstract class CollectionValue
     }
 
     /// <summary>The whole section in pages, of any size.</summary>
-    public PagedImage ToImage() => new(Type, Rebuilt(Tree.Newest));
+    public PagedImage ToImage() => new(Type, Rebuilt());
 
     /// <summary>Checks a paged one against the size of its section, because its header decides how much memory a change takes.</summary>
     internal CollectionValue Within(long sectionBytes) =>
         Size <= sectionBytes ? this : throw new WireFormatException("its header names more pages than it has");
-
-    /// <summary>The same elements, for hosts that know no later version than this.</summary>
-    internal virtual PagedImage ToImage(TreeVersion newest) => new(Type, Rebuilt(newest));
 
     /// <inheritdoc cref="PagedTree.Compact"/>
     internal virtual CompactionCursor? Compact(CompactionCursor cursor)
@@ -134,21 +121,20 @@ public abstract class CollectionValue
     /// <param name="readMaxBytes">A collection that still has more waits until it has shrunk further.</param>
     public void RebuildIfSparse(long readMaxBytes)
     {
-        if (Tree.Newest >= TreeVersion.Third && Tree.UsedBytes > UncompactedMaxBytes)
+        if (Tree.UsedBytes > UncompactedMaxBytes)
             return;
 
-        // The first version loses free pages, which only a rebuild brings back.
-        var isSmall = Tree.UsedBytes <= readMaxBytes && (Tree.Bytes <= RebuiltMaxBytes || Tree.Newest == TreeVersion.First);
+        var isSmall = Tree.UsedBytes <= readMaxBytes && Tree.Bytes <= RebuiltMaxBytes;
         if (!Tree.IsStored || !isSmall || !Tree.IsSparse)
             return;
-        Tree = Rebuilt(Tree.Newest);
+        Tree = Rebuilt();
         IsRebuilt = true;
     }
 
     /// <inheritdoc cref="PagedTree.Verify(bool)"/>
     public virtual void Verify() => Tree.Verify(isOrdered: Type != KeyType.List);
 
-    private protected virtual PagedTree Rebuilt(TreeVersion newest) => new(Tree.Range(0, Tree.Count), newest);
+    private protected virtual PagedTree Rebuilt() => new(Tree.Range(0, Tree.Count));
 
     /// <summary>A key that begins with a hash of the name, so that a number can be the cursor of a scan.</summary>
     private protected static byte[] HashedKeyOf(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> name)

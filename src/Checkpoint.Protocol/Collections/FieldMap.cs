@@ -72,7 +72,7 @@ public sealed class FieldMap : CollectionValue
             return;
         var entries = All.Select(entry => entry with { Key = HashedKeyOf([], entry.Key.Span) }).ToList();
         entries.Sort((left, right) => left.Key.Span.SequenceCompareTo(right.Key.Span));
-        Tree = new(entries, Tree.Newest);
+        Tree = new(entries);
         _isHashed = true;
     }
 

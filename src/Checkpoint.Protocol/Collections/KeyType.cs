@@ -29,8 +29,7 @@ public static class RedisKeys
 
     /// <summary>The last quarter is for the keys that workers need to empty a queue.</summary>
     /// <param name="memoryMaxBytes">Of its database, or else of the hosts.</param>
-    public static long CollectionMaxBytes(int protocol, long memoryMaxBytes) =>
-        protocol < ProtocolFor.LargeCollections ? ValueMaxBytes : Math.Max(ValueMaxBytes, memoryMaxBytes / 4 * 3);
+    public static long CollectionMaxBytes(long memoryMaxBytes) => Math.Max(ValueMaxBytes, memoryMaxBytes / 4 * 3);
 
     /// <summary>A warning for a checkpoint that a program has created with less than a database has; null for any other.</summary>
     /// <param name="present">Its present limits and retention.</param>
@@ -45,36 +44,9 @@ public static class RedisKeys
                 + "If its keys need more, use 'checkpoint raise' and 'checkpoint retention'";
     }
 
-    public static TreeVersion TreeVersionOf(int protocol) => protocol switch
-    {
-        < ProtocolFor.LargeCollections => TreeVersion.First,
-        < ProtocolFor.Compaction => TreeVersion.Second,
-        _ => TreeVersion.Third,
-    };
-
-    /// <summary>The first host protocol that can store a key of this type with these bytes. Of a paged one, the beginning is enough.</summary>
-    public static int ProtocolOf(byte stored, ReadOnlySpan<byte> data) => data switch
-    {
-        [(byte)TreeVersion.Second, ..] when IsPaged(stored) => ProtocolFor.LargeCollections,
-        [(byte)TreeVersion.Third, ..] when IsPaged(stored) => ProtocolFor.Compaction,
-        _ when stored == (byte)KeyType.Stream && StreamEntries.EndsWithCounters(data) => ProtocolFor.ConsumerGroups,
-        _ => ProtocolOf(stored),
-    };
-
     public static KeyType TypeOf(byte stored) => (KeyType)(stored & ~Paged);
 
     public static bool IsPaged(byte stored) => (stored & Paged) != 0;
-
-    /// <summary>Release 0.4 knows only strings and flat hashes.</summary>
-    public static bool NeedsProtocol6(byte stored) => stored > (byte)KeyType.Hash;
-
-    /// <summary>The first host protocol that can store a key of this type.</summary>
-    public static int ProtocolOf(byte stored)
-    {
-        if (TypeOf(stored) == KeyType.Stream)
-            return ProtocolFor.Streams;
-        return NeedsProtocol6(stored) ? ProtocolFor.Collections : ProtocolFor.Transactions;
-    }
 
     /// <summary>Redis stores one as a string with a header of 16 bytes, which begins with a mark and an encoding.</summary>
     public static bool IsHyperLogLog(ReadOnlySpan<byte> text) => text.Length >= 16 && text.StartsWith("HYLL"u8) && text[4] <= 1;

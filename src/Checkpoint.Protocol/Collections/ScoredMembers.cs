@@ -145,7 +145,7 @@ public sealed class ScoredMembers : CollectionValue
         return cursor with { SweptRank = rank < Middle && Tree.ExtraCount > 0 ? rank : 0 };
     }
 
-    private protected override PagedTree Rebuilt(TreeVersion newest) => new(FlatEntries, newest);
+    private protected override PagedTree Rebuilt() => new(FlatEntries);
 
     private void RemoveStale(int rank)
     {

@@ -11,9 +11,6 @@ public sealed class StreamEntries : CollectionValue
 {
     private static readonly byte[] LastIdKey = [.. StreamId.Max.Encode(), 0];
 
-    /// <summary>These bytes precede the counters at the end of a flat stream.</summary>
-    private static readonly byte[] CountersHead = [StreamId.SizeBytes + 1, 0, 0, 0, .. LastIdKey, StreamCounters.SizeBytes, 0, 0, 0];
-
     private ReadOnlyMemory<byte>? _lastValue;
 
     internal StreamEntries(PagedTree tree)
@@ -84,9 +81,6 @@ public sealed class StreamEntries : CollectionValue
         return true;
     }
 
-    /// <summary>For programs built against release 0.6.</summary>
-    public void RemoveFirst(int count) => RemoveFirst(count, long.MaxValue);
-
     /// <param name="bytesMax">It stops early when it has had to read this much.</param>
     /// <returns>The number of entries that it has removed.</returns>
     public int RemoveFirst(int count, long bytesMax)
@@ -115,19 +109,15 @@ public sealed class StreamEntries : CollectionValue
             group.Verify();
     }
 
-    /// <summary>Whether a flat stream needs <see cref="ProtocolFor.ConsumerGroups"/>.</summary>
-    internal static bool EndsWithCounters(ReadOnlySpan<byte> flat) =>
-        flat.Length > StreamCounters.SizeBytes && flat[..^StreamCounters.SizeBytes].EndsWith(CountersHead);
-
     internal StreamId IdAt(int rank) => StreamId.Decode(Tree.Range(Tree.ExtraCount + rank, 1).First().Key.Span);
 
     internal StreamEntry? Find(StreamId id) => Tree.Find(id.Encode()).Value is { } value ? new(id, FieldsOf(value)) : null;
 
-    /// <summary>It creates the stream if that does not exist. Before the third version, only the last id is kept.</summary>
+    /// <summary>It creates the stream if that does not exist.</summary>
     internal void SetCounters(StreamCounters counters)
     {
         var areImplied = counters == new StreamCounters(counters.LastId, Count, default) && Tree.ExtraCount == 0;
-        var keepsAll = HasCounters || (!areImplied && Tree.Newest >= TreeVersion.Third);
+        var keepsAll = HasCounters || !areImplied;
         var value = keepsAll ? counters.Encode() : counters.LastId.Encode();
         if (keepsAll)
             Tree.UseThirdVersion();
@@ -139,13 +129,9 @@ public sealed class StreamEntries : CollectionValue
         Version++;
     }
 
-    /// <summary>It leaves out the groups and the counters.</summary>
-    internal override PagedImage ToImage(TreeVersion newest) =>
-        new(Type, new(Tree.Range(Tree.ExtraCount, Count).Append(new(LastIdKey, LastId.Encode())), newest));
-
-    private protected override PagedTree Rebuilt(TreeVersion newest)
+    private protected override PagedTree Rebuilt()
     {
-        var tree = base.Rebuilt(newest);
+        var tree = base.Rebuilt();
         tree.ExtraCount = Tree.ExtraCount;
         if (HasCounters)
             tree.UseThirdVersion();

@@ -28,15 +28,15 @@ public abstract record ContentOp
 
     /// <summary>
     /// Changes of different sections in one update, if all conditions hold. Otherwise it ends in FAILED_OPERATION with the index of a
-    /// condition. The primary orders only the changes. It needs host protocol 5.
+    /// condition. The primary orders only the changes.
     /// </summary>
     /// <param name="Changes">Each creates, sets, patches or deletes an ordinary section, or sets its expiration time.</param>
     public sealed record Transaction(IReadOnlyList<SectionCondition> Conditions, IReadOnlyList<ContentOp> Changes) : ContentOp
     {
-        /// <summary>Of the messages; and before host protocol 7, whose primaries check in slices, of the conditions and of the changes.</summary>
+        /// <summary>Of the messages. A transaction with more conditions or changes counts as large.</summary>
         public const int CountMax = 10_240;
 
-        /// <summary>Of the changes; and before host protocol 8, of the conditions.</summary>
+        /// <summary>Of the changes.</summary>
         public const int LargeCountMax = ContentOpCodec.ElementsMax;
 
         /// <summary>A script that deletes jobs names several absent keys for each one that exists.</summary>
@@ -51,15 +51,15 @@ public abstract record ContentOp
         /// <summary>If a condition fails, the primary briefly holds other sessions' transactions back, so that a retry succeeds.</summary>
         public bool AsksPriority { get; init; }
 
-        /// <summary>The nanoseconds by which that priority has to last longer, because the retry is slow. It needs host protocol 8.</summary>
+        /// <summary>The nanoseconds by which that priority has to last longer, because the retry is slow.</summary>
         public long RetryTime { get; init; }
 
-        /// <summary>Every host passes them on to its Redis subscribers when it applies the update. They need host protocol 6.</summary>
+        /// <summary>Every host passes them on to its Redis subscribers when it applies the update.</summary>
         public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];
 
         /// <summary>
         /// The changed sections whose changes are no writes for WATCH, such as a step of compaction or the acknowledgement of a stream's
-        /// entry, in the order of the changes. They need <see cref="ProtocolFor.Bookkeeping"/>.
+        /// entry, in the order of the changes.
         /// </summary>
         internal IReadOnlyList<SectionId> Bookkeeping { get; init; } = [];
 
@@ -77,7 +77,7 @@ public abstract record ContentOp
 
     /// <summary>
     /// Writes ranges of a section that exists, and sets its expiration time. Unlike a <see cref="Write"/>, it keeps the section's tag. Only
-    /// within a <see cref="Transaction"/>, and it needs host protocol 6.
+    /// within a <see cref="Transaction"/>.
     /// </summary>
     /// <param name="Elements">All have this id.</param>
     public sealed record Patch(SectionId Id, long ExpirationTime, IReadOnlyList<WriteElement> Elements) : ContentOp
@@ -85,7 +85,7 @@ public abstract record ContentOp
         /// <summary>A truncated section has a multiple of this size, and at least twice it, so that hosts only remove whole pages.</summary>
         internal const int TruncationUnitBytes = 16 * 1024;
 
-        /// <summary>The smaller size that the section gets, if any. It needs <see cref="ProtocolFor.Compaction"/>.</summary>
+        /// <summary>The smaller size that the section gets, if any.</summary>
         internal long? TruncatedSize { get; init; }
 
         /// <inheritdoc/>

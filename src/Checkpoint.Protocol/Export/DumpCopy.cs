@@ -41,19 +41,7 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
     private void Take(WireReader record)
     {
         var kind = (StoreDumpRecord)record.U8();
-        if (kind == StoreDumpRecord.TaggedCheckpoint)
-        {
-            file.HasRedisKeys |= isWanted(record.Name());
-        }
-        else if (kind == StoreDumpRecord.Version3Checkpoint)
-        {
-            file.NeedsExportVersion3 |= isWanted(record.Name());
-        }
-        else if (kind == StoreDumpRecord.RaisedCheckpoint)
-        {
-            file.HasRaisedLimits |= isWanted(record.Name());
-        }
-        else if (kind == StoreDumpRecord.Checkpoint)
+        if (kind == StoreDumpRecord.Checkpoint)
         {
             var name = record.Name();
             _isWanted = isWanted(name);
@@ -61,7 +49,7 @@ internal sealed class DumpCopy(ExportWriter file, Func<CheckpointName, bool> isW
                 return;
             var (attributes, retention, creationTime) = (record.Attributes(), record.I64(), record.I64());
             file.Checkpoint(name, attributes, retention, record.Remaining > 0 ? record.Limits() : null);
-            Checkpoints.Add(new(name, 0, 0, 0, 0, IsOneMoment: true, creationTime));
+            Checkpoints.Add(new(name, 0, 0, 0, 0, creationTime));
         }
         else if (_isWanted && kind == StoreDumpRecord.LargeSection)
         {

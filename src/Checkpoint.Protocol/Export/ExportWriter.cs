@@ -1,15 +1,9 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Protocol;
 
 /// <summary>Writes an export. One without its <see cref="Finish"/> is refused by every reader.</summary>
-/// <remarks>
-/// The version in the header must cover every record, because an older release takes a record that it does not know for damage, and
-/// replaces such a file. The header comes first, so its version is an estimate. A file's header is corrected at the end. Any other
-/// output with Redis keys gets the newest version that such keys can need in its cluster.
-/// </remarks>
 internal sealed class ExportWriter : IDisposable
 {
     private const int BufferBytes = 256 * 1024;
@@ -19,30 +13,13 @@ internal sealed class ExportWriter : IDisposable
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly WireWriter _body = new();
 
-    /// <summary>That of the header; 0 until it is written.</summary>
-    private ushort _version;
-    private ushort _neededVersion;
-
     /// <param name="output">Stays open.</param>
-    public ExportWriter(Stream output) => _stream = output;
-
-    /// <summary>Chooses the format's version, so it must be set before the first record.</summary>
-    public bool HasRedisKeys { get; set; }
-
-    /// <inheritdoc cref="HasRedisKeys"/>
-    public bool NeedsExportVersion3 { get; set; }
-
-    /// <inheritdoc cref="HasRedisKeys"/>
-    public bool HasRaisedLimits { get; set; }
-
-    /// <summary>The cluster's host protocol. The oldest release that speaks it must be able to restore the file.</summary>
-    public int Protocol { get; set; } = HostProtocol.Version;
-
-    /// <summary>Reads and writes the bytes of the output, if that is a plain file.</summary>
-    public Stream? Seekable { get; init; }
-
-    /// <summary>What the user must know about the file, if anything.</summary>
-    public string? Warning { get; private set; }
+    public ExportWriter(Stream output)
+    {
+        _stream = output;
+        _buffer.Raw(ExportFormat.Magic);
+        _buffer.U16(ExportFormat.Version);
+    }
 
     /// <summary>Is told what is written.</summary>
     public IExportProgress? Progress { get; init; }
@@ -67,16 +44,7 @@ internal sealed class ExportWriter : IDisposable
             tag.Write(_body);
         _body.Section(id);
         _body.I64(expirationTime);
-        var kind = tag.IsNone ? ExportFormat.Section : ExportFormat.TaggedSection;
-        var isStream = RedisKeys.TypeOf(tag.Type) == KeyType.Stream;
-        var protocol = RedisKeys.ProtocolOf(tag.Type, data);
-        if (protocol >= ProtocolFor.Compaction)
-            kind = ExportFormat.Protocol9Section;
-        else if ((isStream && Protocol >= ProtocolFor.StreamExports) || protocol >= ProtocolFor.LargeCollections)
-            kind = ExportFormat.NewerSection;
-        else if (isStream)
-            Warning = "the export has Redis streams: do not import it with release 0.5, which would make unreadable strings of them";
-        Record(kind, data);
+        Record(tag.IsNone ? ExportFormat.Section : ExportFormat.TaggedSection, data);
         Progress?.AddSection(data.Length);
     }
 
@@ -93,22 +61,11 @@ internal sealed class ExportWriter : IDisposable
         Progress?.AddBytes(data.Length);
     }
 
-    public void Changed(IReadOnlyCollection<SectionId> ids)
-    {
-        _body.I32(ids.Count);
-        foreach (var id in ids)
-            _body.Section(id);
-        Record(ExportFormat.Changed, default);
-    }
-
     /// <summary>Writes the checksum, and all that is buffered.</summary>
-    /// <exception cref="CheckpointException">The header's version is too old, and cannot be corrected.</exception>
     public void Finish()
     {
         PutHead(ExportFormat.End, SHA256.HashSizeInBytes);
         Flush();
-        if (_neededVersion > _version)
-            CorrectVersion();
         _stream.Write(_hash.GetHashAndReset());
         _stream.Flush();
     }
@@ -117,7 +74,6 @@ internal sealed class ExportWriter : IDisposable
 
     private void Record(byte kind, ReadOnlySpan<byte> data)
     {
-        _neededVersion = Math.Max(_neededVersion, VersionOf(kind));
         PutHead(kind, _body.Length + data.Length);
         PutBody();
         Put(data);
@@ -125,53 +81,10 @@ internal sealed class ExportWriter : IDisposable
 
     private void PutHead(byte kind, int length)
     {
-        if (_version == 0)
-            PutHeader();
         Span<byte> head = stackalloc byte[ExportFormat.HeadBytes];
         head[0] = kind;
         BinaryPrimitives.WriteInt32LittleEndian(head[1..], length);
         Put(head);
-    }
-
-    private ushort VersionOf(byte kind) => kind switch
-    {
-        ExportFormat.RaisedCheckpoint or ExportFormat.Protocol9Section => ExportFormat.Version,
-        ExportFormat.NewerSection or ExportFormat.LargeSection => ExportFormat.StreamVersion,
-        ExportFormat.TaggedSection when Protocol >= ProtocolFor.RedisExports => ExportFormat.RedisVersion,
-        _ => ExportFormat.FirstVersion,
-    };
-
-    private ushort EstimateVersion()
-    {
-        var mayHaveAnyKey = HasRedisKeys && Seekable is null;
-        if (HasRaisedLimits || (mayHaveAnyKey && Protocol >= ProtocolFor.Compaction))
-            return ExportFormat.Version;
-        if (NeedsExportVersion3 || (mayHaveAnyKey && Protocol >= ProtocolFor.StreamExports))
-            return ExportFormat.StreamVersion;
-        return HasRedisKeys ? ExportFormat.RedisVersion : ExportFormat.FirstVersion;
-    }
-
-    private void PutHeader()
-    {
-        _version = EstimateVersion();
-        _buffer.Raw(ExportFormat.Magic);
-        _buffer.U16(_version);
-    }
-
-    /// <summary>The checksum covers the header, so all is read again.</summary>
-    private void CorrectVersion()
-    {
-        var file = Seekable ?? throw new CheckpointException(
-            AisStatus.TryAgain, "a checkpoint has got its first Redis key or a raised limit during the export, which needs a newer format");
-        _stream.Flush();
-        var buffer = new byte[BufferBytes];
-        BinaryPrimitives.WriteUInt16LittleEndian(buffer, _neededVersion);
-        file.Position = ExportFormat.Magic.Length;
-        file.Write(buffer, 0, sizeof(ushort));
-        file.Position = 0;
-        _hash.GetHashAndReset();
-        while (file.Read(buffer) is > 0 and var read)
-            _hash.AppendData(buffer, 0, read);
     }
 
     private void PutBody()

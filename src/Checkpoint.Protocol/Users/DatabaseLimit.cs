@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Checkpoint.Protocol;
 
 /// <summary>
-/// The memory that Redis clients may fill in one checkpoint. It is a line of a <see cref="UsersFile"/>, which release 0.4 cannot read.
+/// The memory that Redis clients may fill in one checkpoint. It is a line of a <see cref="UsersFile"/>.
 /// </summary>
 /// <param name="Name">The checkpoint's name as text.</param>
 /// <param name="IsCache">At the limit, the keys that were written longest ago are evicted. Otherwise writes are refused.</param>

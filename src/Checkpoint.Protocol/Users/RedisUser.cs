@@ -69,7 +69,7 @@ public sealed partial class RedisUser
     /// <summary>From <see cref="HashOf"/>.</summary>
     public string PasswordHash { get; }
 
-    /// <summary>A second password that works during a change, or null. Release 0.4 cannot read a line that has one.</summary>
+    /// <summary>A second password that works during a change, or null.</summary>
     /// <exception cref="FormatException">It is no hash.</exception>
     public string? OldPasswordHash { get; init => field = value is null ? null : CheckHash(value); }
 

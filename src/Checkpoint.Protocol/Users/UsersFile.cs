@@ -9,9 +9,6 @@ public sealed record UsersFile(IReadOnlyList<RedisUser> Users, IReadOnlyList<Dat
     /// <summary>Hosts read the file every second.</summary>
     public const int MaxBytes = 256 * 1024;
 
-    /// <summary>A host of release 0.4 cannot read it.</summary>
-    public bool NeedsProtocol6 => Limits.Count > 0 || Users.Any(user => user.OldPasswordHash is not null);
-
     /// <summary>Whether <see cref="Read"/> throws this for a file that cannot be used.</summary>
     public static bool IsUnusable(Exception failure) => failure is IOException or UnauthorizedAccessException or FormatException;
 

@@ -66,7 +66,6 @@ internal static class GenericCommands
 
     public static Reply Publish(Call call)
     {
-        call.Keys.RequireProtocol(ProtocolFor.Collections, "PUBLISH needs");
         var message = new ChannelMessage(call[1], call[2]);
         if (call.Caller.Channels.IsSelected)
             call.Keys.Publish(message);

@@ -59,7 +59,6 @@ internal static class GroupCommands
 
     private static StreamEntries StreamOf(Call call, bool mayCreate = false)
     {
-        call.Keys.RequireProtocol(ProtocolFor.ConsumerGroups, "consumer groups need");
         var stream = call.Keys.Open<StreamEntries>(call[2], KeyType.Stream);
         return stream.Exists || mayCreate
             ? stream

@@ -2,9 +2,6 @@ namespace Checkpoint.Redis;
 
 internal static class HashCommands
 {
-    /// <summary>Before protocol 6 a hash is one flat value, so each command decodes all its fields.</summary>
-    private const int FlatFieldsMax = 65_536;
-
     public static KeyCommand[] All =>
     [
         new("hget", 3, Effect.Reads, call => Reply.BulkOrNil(HashOf(call).Get(call[2]))),
@@ -54,7 +51,7 @@ internal static class HashCommands
         var hash = HashOf(call);
         var before = hash.Count;
         for (var index = 2; index < call.Count; index += 2)
-            Put(call, hash, call[index], call[index + 1]);
+            hash.Put(call[index], call[index + 1]);
         return hash.Count - before;
     }
 
@@ -81,7 +78,7 @@ internal static class HashCommands
         var hash = HashOf(call);
         var old = hash.Get(call[2]) is { } value ? value.Span.Integer("ERR hash value is not an integer") : 0;
         var sum = StringCommands.Sum(old, amount);
-        Put(call, hash, call[2], Argument.Of(sum));
+        hash.Put(call[2], Argument.Of(sum));
         return sum;
     }
 
@@ -91,14 +88,7 @@ internal static class HashCommands
             throw new ReplyException("ERR value is NaN or Infinity");
         var hash = HashOf(call);
         var sum = Argument.RealSum(hash.Get(call[2]) is { } value ? value.Span : "0"u8, call[3], "ERR hash value is not a float");
-        Put(call, hash, call[2], sum);
+        hash.Put(call[2], sum);
         return new Reply.Bulk(sum);
-    }
-
-    private static void Put(Call call, FieldMap hash, byte[] name, byte[] value)
-    {
-        hash.Put(name, value);
-        if (hash.Count > FlatFieldsMax && !call.Keys.HasProtocol6)
-            throw new LimitException($"before host protocol 6, a hash may have {FlatFieldsMax} fields");
     }
 }

@@ -35,7 +35,6 @@ internal static class StreamCommands
     private static Reply SetId(Call call)
     {
         const string TooSmall = "ERR The ID specified in XSETID is smaller than";
-        call.Keys.RequireProtocol(ProtocolFor.ConsumerGroups, "XSETID needs");
         var id = IdOf(call[2]);
         long? added = null;
         StreamId deleted = default;

@@ -19,7 +19,7 @@ public sealed record DatabaseFill(SessionProtocol.RedisDatabaseRow Database, str
 
     /// <param name="databaseMaxBytes">0 if the database has no limit.</param>
     internal static long CollectionMaxBytes(IRedisHost host, long databaseMaxBytes) =>
-        RedisKeys.CollectionMaxBytes(host.Protocol, IsBelowHosts(host, databaseMaxBytes) ? databaseMaxBytes : host.MemoryMaxBytes);
+        RedisKeys.CollectionMaxBytes(IsBelowHosts(host, databaseMaxBytes) ? databaseMaxBytes : host.MemoryMaxBytes);
 
     /// <summary>A cache is meant to reach its own limit. That of the hosts is reported once, with the largest database.</summary>
     internal static IEnumerable<DatabaseFill> Of(IRedisHost host, IReadOnlyList<SessionProtocol.RedisDatabaseRow> databases)
@@ -43,10 +43,6 @@ public sealed record DatabaseFill(SessionProtocol.RedisDatabaseRow Database, str
 
     private static bool IsBelowHosts(IRedisHost host, long databaseMaxBytes) => databaseMaxBytes > 0 && databaseMaxBytes < host.MemoryMaxBytes;
 
-    private static string RemedyForKey(IRedisHost host, long databaseMaxBytes)
-    {
-        if (host.Protocol < ProtocolFor.LargeCollections)
-            return "upgrade every host, then run 'checkpoint upgrade'";
-        return $"{(IsBelowHosts(host, databaseMaxBytes) ? RaiseDatabase : RaiseHosts)}, of which a key may take three quarters";
-    }
+    private static string RemedyForKey(IRedisHost host, long databaseMaxBytes) =>
+        $"{(IsBelowHosts(host, databaseMaxBytes) ? RaiseDatabase : RaiseHosts)}, of which a key may take three quarters";
 }

@@ -9,8 +9,6 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public IncarnationId Incarnation => opened.Incarnation;
 
-    public int Protocol => host.Protocol;
-
     public long MaxBytes { get; } = host.InFlightMaxBytes;
 
     public long ValueMaxBytes => long.CreateSaturating(opened.Attributes.MaxSectionSize);
@@ -18,12 +16,6 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     /// <summary>For a writer, creates the checkpoint if it does not exist.</summary>
     public static async Task<DatabaseHandle> OpenAsync(RedisGrant grant, IRedisHost host, TimeSpan timeout)
     {
-        // Before the first view the protocol is 0, which is no reason to ask for an upgrade.
-        if (host.Protocol is > 0 and < ProtocolFor.Transactions)
-            throw HostException.Refused(
-                AisStatus.NotSupported,
-                $"ERR the Redis protocol needs host protocol {ProtocolFor.Transactions}: "
-                + "upgrade every host, then run 'checkpoint upgrade'");
         var (session, name) = (host.StartSession(), grant.Checkpoint);
         var open = new SessionProtocol.Open(name, grant.MayWrite ? OpenFlags.Read | OpenFlags.Write : OpenFlags.Read, null);
         var answer = await CallAsync(session, grant.MayWrite ? new(name, open.Flags | OpenFlags.Create, RedisKeys.Attributes) : open, timeout);

@@ -196,8 +196,6 @@ internal sealed class QueueDriver(
 
     private void AskTurn(QueueEffect.AskTurn ask)
     {
-        if (host.Protocol < ProtocolFor.WaiterTurns)
-            return;
         foreach (var peer in host.Peers())
             host.Send(peer, new PeerMessage.TurnWanted(host.Self, grant.Checkpoint, ask.Key, ask.Losses));
     }

@@ -9,9 +9,6 @@ public interface IRedisHost
     /// <summary>Its timestamps are nanoseconds.</summary>
     TimeProvider Clock { get; }
 
-    /// <summary>The cluster's host protocol; 0 before the first view.</summary>
-    int Protocol { get; }
-
     /// <summary>Bytes that one session may have in flight. All connections together may buffer as many.</summary>
     long InFlightMaxBytes { get; }
 

@@ -97,7 +97,7 @@ internal sealed class Key(SectionId id)
     }
 
     /// <summary>The whole value with all changes. The key must not be partial.</summary>
-    public (byte StoredType, ReadOnlyMemory<byte> Data) Value(bool mayPage) => HasChangedElements ? Elements!.Encode(mayPage) : (StoredType, Data);
+    public (byte StoredType, ReadOnlyMemory<byte> Data) Value() => HasChangedElements ? Elements!.Encode() : (StoredType, Data);
 
     public void Set(ReadOnlyMemory<byte> data, byte storedType = (byte)KeyType.Text)
     {
@@ -189,7 +189,7 @@ internal sealed class Key(SectionId id)
     }
 
     /// <exception cref="LimitException">The value is too large.</exception>
-    public ContentOp ToChange(bool mayPage, long collectionMaxBytes)
+    public ContentOp ToChange(long collectionMaxBytes)
     {
         if (!Exists)
             return new ContentOp.DeleteSection(id);
@@ -208,7 +208,7 @@ internal sealed class Key(SectionId id)
             };
         }
 
-        var (type, data) = Value(mayPage);
+        var (type, data) = Value();
         CheckSize(data.Length);
         return new ContentOp.Set(id, data, ExpirationTime) { Tag = new(type, _isNew ? SectionTag.New : SectionTag.Kept) };
     }

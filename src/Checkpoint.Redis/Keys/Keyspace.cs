@@ -38,8 +38,6 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     private const int StepsPerClockRead = 16;
 
-    private const string UpgradeAdvice = "upgrade every host, then run 'checkpoint upgrade'";
-
     private readonly Dictionary<SectionId, Key> _keys = empty ?? [];
     private List<Key>? _opened;
     private List<ChannelMessage>? _messages;
@@ -51,9 +49,6 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public long Now => now;
 
     public long NowMilliseconds => now / AisTime.NanosecondsPerMillisecond;
-
-    /// <summary>The cluster knows sets, sorted sets, lists, pages and messages.</summary>
-    public bool HasProtocol6 { get; } = reader.Protocol >= ProtocolFor.Collections;
 
     public int Count => _keys.Count;
 
@@ -127,17 +122,10 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     private KeySource Source => field ??= new(reader, fetched, Snapshot);
 
-    private int KeysMax => reader.Protocol < ProtocolFor.LongTransactions
-        ? ContentOp.Transaction.LargeCountMax
-        : (int)Math.Clamp(MaxBytes / KeyOverheadBytes, ContentOp.Transaction.LargeCountMax, ContentOp.Transaction.ConditionsMax);
+    private int KeysMax =>
+        (int)Math.Clamp(MaxBytes / KeyOverheadBytes, ContentOp.Transaction.LargeCountMax, ContentOp.Transaction.ConditionsMax);
 
     public static bool IsName(byte[] name) => name.Length is > 0 and <= SectionId.LengthMaxBytes;
-
-    public void RequireProtocol(int protocol, string what)
-    {
-        if (reader.Protocol < protocol)
-            throw ReplyException.Refusal($"{what} host protocol {protocol}: {UpgradeAdvice}");
-    }
 
     /// <summary>For the key's existence, type and expiration. A run of very many keys would spend its limit on bytes that it does not need.</summary>
     public Key Find(byte[] name) => Load(name, IsLarge ? 0 : PeekBytes);
@@ -150,11 +138,11 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (collection is not null && (collection.NeedsCompaction || key.Size > RedisKeys.ValueMaxBytes))
         {
             Key.CheckSize(collection.UsedBytes);
-            return collection.Encode(mayPage: true);
+            return collection.Encode();
         }
 
         Complete(key);
-        return key.Value(HasProtocol6);
+        return key.Value();
     }
 
     /// <returns>Null unless the key is a collection in pages.</returns>
@@ -183,10 +171,6 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     public T Open<T>(byte[] name, KeyType type)
         where T : CollectionValue
     {
-        if (type == KeyType.Stream)
-            RequireProtocol(ProtocolFor.Streams, "streams need");
-        else if (type != KeyType.Hash)
-            RequireProtocol(ProtocolFor.Collections, "sets, sorted sets and lists need");
         var key = Load(name, PagedTree.PageBytes);
         if (key.Exists && key.Type != type)
             throw WrongType;
@@ -343,13 +327,13 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             if (key.HasChangedElements && !limits.NotRebuilt.Contains(id))
                 key.Elements!.RebuildIfSparse((MaxBytes - Bytes) / 4);
             var maxBytes = limits.MaxBytes + (key.IsOnlyConsumed ? limits.ConsumerReserveBytes : 0);
-            var change = key.IsChanged ? key.ToChange(HasProtocol6, maxBytes) : null;
+            var change = key.IsChanged ? key.ToChange(maxBytes) : null;
             OnlyConsumes &= change is null || key.IsOnlyConsumed;
             if (change is ContentOp.Patch && key.Elements!.NeedsCompaction)
                 (_sparse ??= []).Add(id);
             if (change is not null)
                 changes.Add(change);
-            if (change is not null && !key.IsWritten && reader.Protocol >= ProtocolFor.Bookkeeping)
+            if (change is not null && !key.IsWritten)
                 bookkeeping.Add(id);
             if (change is ContentOp.Patch && !key.Elements!.HasShrunk)
                 FootprintWritten += Math.Max(0, key.Size - key.Stored!.Value.Size);
@@ -410,9 +394,6 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     private void Admit(SectionId id)
     {
-        if (_keys.Count == ContentOp.Transaction.CountMax && reader.Protocol < ProtocolFor.LargeTransactions)
-            throw new LimitException(
-                $"a command, script or transaction on more than {Count} keys needs host protocol {ProtocolFor.LargeTransactions}: {UpgradeAdvice}");
         if (_keys.Count >= ContentOp.Transaction.LargeCountMax && _keys.Count >= KeysMax)
             throw new LimitException($"a command, script or transaction may use {Count} keys: {LimitException.SmallerSteps}");
         Charge(id.Length);
@@ -450,14 +431,13 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     private CollectionValue ElementsOf(Key key, KeyType type)
     {
-        var newest = RedisKeys.TreeVersionOf(reader.Protocol);
         if (RedisKeys.IsPaged(key.StoredType))
             return key.IsPartial
-                ? CollectionValue.Open(key.StoredType, (offset, length) => ReadRange(key, offset, length), newest).Within(key.Size)
-                : CollectionValue.Open(key.StoredType, key.Data, newest);
+                ? CollectionValue.Open(key.StoredType, (offset, length) => ReadRange(key, offset, length)).Within(key.Size)
+                : CollectionValue.Open(key.StoredType, key.Data);
         if (key.Exists)
             Complete(key);
-        return key.Exists ? CollectionValue.Open(key.StoredType, key.Data, newest) : CollectionValue.Empty(type, newest);
+        return key.Exists ? CollectionValue.Open(key.StoredType, key.Data) : CollectionValue.Empty(type);
     }
 
     private ReadOnlyMemory<byte> ReadRange(Key key, long offset, int length)

@@ -56,8 +56,8 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, SubscriberC
             feed.End("the host is stopping");
     }
 
-    /// <summary>Anybody can publish once the checkpoint exists and the cluster has protocol 6.</summary>
-    private bool CanHaveMessages(CheckpointName name) => host.Protocol >= ProtocolFor.Collections && host.UsageOf(name) is not null;
+    /// <summary>Anybody can publish once the checkpoint exists.</summary>
+    private bool CanHaveMessages(CheckpointName name) => host.UsageOf(name) is not null;
 
     private bool IsOutdated(CheckpointName name, Feed feed) =>
         feed.HasEnded || feed.Started.IsFaulted || (feed.IsAwaitingCheckpoint && CanHaveMessages(name));
@@ -68,7 +68,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, SubscriberC
         lock (_gate)
         {
             feed = _feeds.GetValueOrDefault(grant.Checkpoint);
-            if (feed is null || IsOutdated(grant.Checkpoint, feed) || (feed.IsAwaitingCheckpoint && grant.MayWrite && host.Protocol >= ProtocolFor.Transactions))
+            if (feed is null || IsOutdated(grant.Checkpoint, feed) || (feed.IsAwaitingCheckpoint && grant.MayWrite))
             {
                 feed?.End(Replaced);
                 feed = new Feed(host, _unread, new((subscription, amount) => counts.Add(new(grant.Checkpoint, subscription), amount)));
@@ -81,7 +81,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, SubscriberC
         return feed;
     }
 
-    /// <returns>Null if it does not exist, or cannot be opened before an upgrade. Libraries subscribe when they connect, so that is no error.</returns>
+    /// <returns>Null if it does not exist. Libraries subscribe when they connect, so that is no error.</returns>
     private async Task<DatabaseHandle?> OpenAsync(RedisGrant grant)
     {
         await majority.WaitForLeaseAsync(host.Clock.GetTimestamp(), timeout);
@@ -89,7 +89,7 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, SubscriberC
         {
             return await DatabaseHandle.OpenAsync(grant, host, timeout);
         }
-        catch (HostException refused) when (refused.Status is AisStatus.NotExist or AisStatus.NotSupported)
+        catch (HostException refused) when (refused.Status == AisStatus.NotExist)
         {
             return null;
         }

@@ -91,7 +91,7 @@ internal sealed class SubscriberCounts(IRedisHost host)
 
     private void UpdatePeers()
     {
-        var present = host.Protocol >= ProtocolFor.SubscriberCounts ? host.Peers() : [];
+        var present = host.Peers();
         foreach (var gone in _peers.Keys.Except(present).ToList())
         {
             Forget(_peers[gone]);

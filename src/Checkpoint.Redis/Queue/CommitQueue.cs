@@ -424,7 +424,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         var first = batch.Works[0];
         var transaction = batch.Transaction!;
         var isSlow = batch.Keys.IsLarge || batch.RunTime > SlowRun;
-        if (isSlow && batch.Reader!.Protocol >= ProtocolFor.LongTransactions)
+        if (isSlow)
             transaction = transaction with { RetryTime = RetryTimeFactor * AisTime.FromTimeSpan(batch.RunTime) };
         var asksPriority = first.HasAskedPriority || (!transaction.IsEmpty && (isSlow || first.Conflicts >= ConflictsBeforePriority));
         foreach (var work in batch.Works)

@@ -95,8 +95,5 @@ internal sealed class Accounts(string path, IRedisHost host, InterpreterPool int
     {
         foreach (var warning in file.Warnings)
             host.Warn(warning);
-        if (file.NeedsProtocol6 && host.Protocol < ProtocolFor.RedisLimits)
-            host.Warn($"{path} has a limit or a second password, so a host of release 0.4 could not start with it: "
-                + "remove them, or upgrade every host and run 'checkpoint upgrade'");
     }
 }

@@ -28,11 +28,11 @@ internal readonly record struct Extent(int Page, int Pages)
     public int Length => Pages * PagedTree.PageBytes;
 
     /// <summary>The smallest size that holds so many bytes.</summary>
-    public static int PagesFor(long bytes, TreeVersion version)
+    public static int PagesFor(long bytes)
     {
         var pages = (int)((bytes + PagedTree.PageBytes - 1) / PagedTree.PageBytes);
         var power = (int)BitOperations.RoundUpToPowerOf2((uint)pages);
-        var step = version == TreeVersion.First ? power : Math.Max(1, power / 8);
+        var step = Math.Max(1, power / 8);
         return (pages + step - 1) / step * step;
     }
 

@@ -19,7 +19,7 @@ internal interface IPageSpace
     void Free(Extent? extent);
 
     /// <summary>Adds the writes that store whatever does not fit in the header. Nothing may be taken afterwards.</summary>
-    void Spill(TreeVersion newest, List<(long Offset, ReadOnlyMemory<byte> Data)> writes);
+    void Spill(List<(long Offset, ReadOnlyMemory<byte> Data)> writes);
 
     /// <summary>Writes the end of the header.</summary>
     void Write(WireWriter to);

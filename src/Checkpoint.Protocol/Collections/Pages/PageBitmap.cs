@@ -96,14 +96,14 @@ internal sealed class PageBitmap : IPageSpace
     /// <summary>Gives the bitmap an extent that covers the section, and that does not keep the section's end in use.</summary>
     public void PlaceItself()
     {
-        var pages = Extent.PagesFor((Pages / 8) + 1, Version);
+        var pages = Extent.PagesFor((Pages / 8) + 1);
         if (_place is { } place && place.Pages >= pages && place.Pages <= 2 * pages && place.Page < UsedPages)
             return;
         Free(_place);
         _place = Take(pages);
     }
 
-    public void Spill(TreeVersion newest, List<(long Offset, ReadOnlyMemory<byte> Data)> writes)
+    public void Spill(List<(long Offset, ReadOnlyMemory<byte> Data)> writes)
     {
         if (_bits is null)
             return;

@@ -84,15 +84,10 @@ internal sealed class PageSpace : IPageSpace
 
     /// <summary>Makes the list of free extents fit in the header. Nothing may be taken afterwards.</summary>
     /// <param name="writes">Gets the new pages of the chains.</param>
-    public void Spill(TreeVersion newest, List<(long Offset, ReadOnlyMemory<byte> Data)> writes)
+    public void Spill(List<(long Offset, ReadOnlyMemory<byte> Data)> writes)
     {
         if (_free.Count <= FreeMax)
             return;
-        if (newest == TreeVersion.First)
-        {
-            _free = _free[..FreeMax];
-            return;
-        }
 
         Version = TreeVersion.Second;
         var steps = _free.GroupBy(extent => extent.Pages).SelectMany(sameSize => sameSize.Chunk(ChainStep)).ToList();

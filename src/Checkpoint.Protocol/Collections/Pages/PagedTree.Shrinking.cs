@@ -21,12 +21,10 @@ public sealed partial class PagedTree
 
     internal bool HasReadOneStep => _readBytes >= StepBytes;
 
-    internal bool HasManyFreePages => MayShrink && _space.Pages - _space.UsedPages > Math.Max(FreePagesMin, _space.Pages / FreeDivisor);
-
-    private bool MayShrink => IsStored && Newest >= TreeVersion.Third;
+    internal bool HasManyFreePages => IsStored && _space.Pages - _space.UsedPages > Math.Max(FreePagesMin, _space.Pages / FreeDivisor);
 
     /// <summary>Whether <see cref="RemoveRange"/> would remove so many entries without reading them.</summary>
-    internal bool IsLongRange(int count) => MayShrink && (count >= LongRangeMin || (count > 1 && HasReadOneStep));
+    internal bool IsLongRange(int count) => IsStored && (count >= LongRangeMin || (count > 1 && HasReadOneStep));
 
     /// <summary>Converts the free list to a bitmap, for which it reads all inner nodes.</summary>
     internal PageBitmap UseThirdVersion()

@@ -34,22 +34,9 @@ public sealed partial class PagedTree
     private IPageSpace _space = new PageSpace();
     private TreeLink _root;
 
-    /// <summary>For programs built against release 0.6.</summary>
-    public PagedTree(IEnumerable<TreeEntry> entries)
-        : this(entries, TreeVersion.First)
-    {
-    }
-
-    /// <summary>For programs built against release 0.6.</summary>
-    public PagedTree(RangeReader read)
-        : this(read, TreeVersion.First)
-    {
-    }
-
     /// <param name="entries">In the order of their keys, unless the tree is used by rank only.</param>
-    public PagedTree(IEnumerable<TreeEntry> entries, TreeVersion newest)
+    public PagedTree(IEnumerable<TreeEntry> entries)
     {
-        Newest = newest;
         var leaf = new TreeNode(0) { Entries = [.. entries] };
         Bytes = leaf.Entries.Sum(entry => (long)entry.Size);
         _root = TreeLink.To(leaf);
@@ -57,13 +44,12 @@ public sealed partial class PagedTree
     }
 
     /// <summary>Opens a stored tree.</summary>
-    public PagedTree(RangeReader read, TreeVersion newest)
+    public PagedTree(RangeReader read)
     {
         _read = read;
         _header = read(0, PageBytes);
         var from = new WireReader(_header);
         var version = VersionOf(from.U8());
-        Newest = version > newest ? version : newest;
         var total = from.I64();
         _root = TreeLink.Read(ref from);
         _space = version == TreeVersion.Third ? PageBitmap.Read(ref from, read) : PageSpace.Read(ref from, version, read);
@@ -84,9 +70,6 @@ public sealed partial class PagedTree
         AtBack,
     }
 
-    /// <summary>The newest version that it may get.</summary>
-    public TreeVersion Newest { get; }
-
     public int Count => _root.Count;
 
     /// <summary>The size of all entries in a flat value. The third version removes leaves unread, so it knows only an upper bound.</summary>
@@ -98,7 +81,7 @@ public sealed partial class PagedTree
     /// <summary>Of the section, as of the last <see cref="Flush()"/>.</summary>
     public long Size => (long)_space.Pages * PageBytes;
 
-    /// <summary>What <see cref="Rebuilt"/> has to read at most.</summary>
+    /// <summary>What a rebuild has to read at most.</summary>
     public long UsedBytes => (long)_space.UsedPages * PageBytes;
 
     /// <summary>Its entries take fewer bytes than when it was opened.</summary>
@@ -118,9 +101,6 @@ public sealed partial class PagedTree
     /// <summary>The <see cref="UsedBytes"/> of a stored tree.</summary>
     public static long UsedBytesOf(ReadOnlySpan<byte> summary) =>
         (long)BinaryPrimitives.ReadInt32LittleEndian(summary[(SummaryBytes - sizeof(int))..]) * PageBytes;
-
-    /// <summary>The same entries in new pages.</summary>
-    public PagedTree Rebuilt() => new(Range(0, Count), Newest);
 
     /// <returns>The number of entries whose keys are less, and the value if the key is there.</returns>
     public (int Rank, ReadOnlyMemory<byte>? Value) Find(ReadOnlyMemory<byte> key)
@@ -179,10 +159,10 @@ public sealed partial class PagedTree
     public List<(long Offset, ReadOnlyMemory<byte> Data)> Flush()
     {
         List<(long Offset, ReadOnlyMemory<byte> Data)> writes = [];
-        if (MayShrink)
+        if (IsStored)
             MergeSparseNodes();
         Flush(_root, writes);
-        _space.Spill(Newest, writes);
+        _space.Spill(writes);
         var header = new WireWriter();
         header.U8((byte)_space.Version);
         header.I64(HasThirdVersion ? ExtraCount : Bytes);
@@ -237,13 +217,13 @@ public sealed partial class PagedTree
         var node = link.Node!;
         if (node.Level == 0 && growth != Growth.Inside)
         {
-            List<TreeLink> parts = [.. node.CutsOfFullLeaves(growth == Growth.AtFront, Newest).Select(node.SplitAt), link];
+            List<TreeLink> parts = [.. node.CutsOfFullLeaves(growth == Growth.AtFront).Select(node.SplitAt), link];
             link.Count = node.Count;
             parts.Reverse();
             return parts;
         }
 
-        if (!node.IsOverfull(Newest))
+        if (!node.IsOverfull)
             return [link];
         var right = node.Split();
         link.Count -= right.Count;
@@ -259,7 +239,7 @@ public sealed partial class PagedTree
         Require(node.Count == link.Count, "a link has a wrong count");
         Require(parent is null || (node.Count > 0 && node.Level == parent.Level - 1), "a node is empty, or at a wrong level");
         Require(parent is not null || node.Level == 0 || node.Links.Count > 1, "the root has only one link");
-        Require(Newest == TreeVersion.First ? !node.IsOverfull(Newest) : !node.IsOversized, "a node is overfull");
+        Require(!node.IsOversized, "a node is overfull");
         Require(parent is null || parent.IsChanged || !node.IsChanged, "a changed node would not be written");
         if (link.Place is { } place)
             extents.Add(place);
@@ -274,7 +254,7 @@ public sealed partial class PagedTree
             return;
         node.Links.ForEach(child => Flush(child, writes));
         var bytes = node.Encode();
-        var pages = Extent.PagesFor(bytes.Length, Newest);
+        var pages = Extent.PagesFor(bytes.Length);
         if (HasThirdVersion && link.Place is { } place && place.Pages > pages)
         {
             _space.Free(new(place.Page + pages, place.Pages - pages));

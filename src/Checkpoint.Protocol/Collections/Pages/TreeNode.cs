@@ -85,7 +85,12 @@ internal sealed class TreeNode(int level)
     public bool HasBecomeSparse => long.Log2(Bytes) < int.Log2(Math.Min(_storedBytes, PagedTree.PageBytes / 2));
 
     /// <summary>No split leaves such a node. Whether a smaller leaf is overfull depends on the end from which it was filled.</summary>
-    public bool IsOversized => IsOverfull(TreeVersion.First) && (level > 0 || SizeOfFirst(Width) > 2 * SharedEntryMaxBytes);
+    public bool IsOversized => ExceedsPage && (level > 0 || SizeOfFirst(Width) > 2 * SharedEntryMaxBytes);
+
+    public bool IsOverfull => ExceedsPage && (level > 0 || FullWidthFrom(0, step: 1) < Width);
+
+    /// <summary>A leaf keeps one entry and an inner node two links, however long they are.</summary>
+    private bool ExceedsPage => Width >= 2 * WidthMin && SizeOfFirst(Width) > PagedTree.PageBytes - OverheadBytes;
 
     private int Width => level == 0 ? Entries.Count : Links.Count;
 
@@ -164,23 +169,16 @@ internal sealed class TreeNode(int level)
     /// <summary>The number of entries of a leaf whose keys are less.</summary>
     public int IndexFor(ReadOnlyMemory<byte> key) => FirstWhere(0, Entries.Count, index => Entries[index].Key.Span.SequenceCompareTo(key.Span) >= 0);
 
-    /// <summary>A leaf keeps one entry and an inner node two links, however long they are.</summary>
-    public bool IsOverfull(TreeVersion version)
-    {
-        var exceedsPage = Width >= 2 * WidthMin && SizeOfFirst(Width) > PagedTree.PageBytes - OverheadBytes;
-        return exceedsPage && (level > 0 || FullWidthFrom(0, step: 1, version) < Width);
-    }
-
     /// <summary>Where to split a leaf so that all parts are full, except the one at the end where more entries will come.</summary>
     /// <returns>The highest index first.</returns>
-    public IEnumerable<int> CutsOfFullLeaves(bool growsAtFront, TreeVersion version)
+    public IEnumerable<int> CutsOfFullLeaves(bool growsAtFront)
     {
         List<int> cuts = [];
         for (var done = 0; done < Width;)
         {
             if (done > 0)
                 cuts.Add(growsAtFront ? Width - done : done);
-            done += growsAtFront ? FullWidthFrom(Width - 1 - done, step: -1, version) : FullWidthFrom(done, step: 1, version);
+            done += growsAtFront ? FullWidthFrom(Width - 1 - done, step: -1) : FullWidthFrom(done, step: 1);
         }
 
         return cuts.OrderDescending();
@@ -230,17 +228,17 @@ internal sealed class TreeNode(int level)
     }
 
     /// <summary>How many entries from this one on make a full leaf.</summary>
-    private int FullWidthFrom(int first, int step, TreeVersion version)
+    private int FullWidthFrom(int first, int step)
     {
         var bytes = (long)OverheadBytes + Entries[first].Size;
-        if (bytes > (version == TreeVersion.First ? PagedTree.PageBytes : SharedEntryMaxBytes))
+        if (bytes > SharedEntryMaxBytes)
             return 1;
         var count = 1;
         for (var index = first + step; index >= 0 && index < Width; index += step)
         {
             var next = Entries[index].Size;
             var room = (bytes + PagedTree.PageBytes - 1) / PagedTree.PageBytes * PagedTree.PageBytes;
-            var mayWiden = version != TreeVersion.First && bytes * 100 < room * FillPercentMin && next <= SharedEntryMaxBytes;
+            var mayWiden = bytes * 100 < room * FillPercentMin && next <= SharedEntryMaxBytes;
             if (bytes + next > room && !mayWiden)
                 break;
             bytes += next;
