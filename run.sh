@@ -13,7 +13,8 @@
 #   ./run.sh --stop          end what --keep left running
 #
 # Everything it writes is in .run/ and .build/. Exit code 0 exactly when the counts match.
-# For busy machines its hosts have longer limits than the defaults (src/Checkpoint.Demonstration/HostGroup.cs), and are restarted when they end.
+# For busy machines its hosts have longer limits than the defaults (src/Checkpoint.Demonstration/HostGroup.cs),
+# and are restarted when they end.
 set -euo pipefail
 # Relative paths: a Unix socket's path is limited to 107 bytes, wherever this checkout lies.
 start_directory=$PWD

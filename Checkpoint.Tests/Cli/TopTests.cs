@@ -42,8 +42,8 @@ public sealed class TopTests
         }
     }
 
-    [Fact(DisplayName = "A host that is older than top is told as such")]
-    public async Task Older_host()
+    [Fact(DisplayName = "top exits with 3 if the host ends the connection at a question")]
+    public async Task Ended_connection()
     {
         await using var host = new FakeGateway(request => request.Command is SessionProtocol.GetActivity
             ? null

@@ -76,7 +76,7 @@ public static class StatusCommand
             Alarms = alarms,
             Delays = delays.Rows,
             Store = store,
-            Relays = new RelaysView(relays),
+            Relays = relays,
             Mirrors = mirrors,
             Redis = new RedisView(redis) { Refusals = refusals?.Rows ?? [] },
             Hosts = new HostsView(status, reports, missing.Count),

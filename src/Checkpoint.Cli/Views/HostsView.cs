@@ -4,21 +4,20 @@ using static Checkpoint.Protocol.SessionProtocol;
 namespace Checkpoint.Cli.Views;
 
 /// <summary>The part of <c>status</c> about the cluster's protocol, and the release and readiness of its hosts.</summary>
-/// <param name="hosts">Null if the answering host is too old to say.</param>
-public sealed class HostsView(NodeStatus status, NodeHosts? hosts, int missing)
+public sealed class HostsView(NodeStatus status, NodeHosts hosts, int missing)
 {
     private const int CommitDigits = 8;
 
     /// <summary>Null while the host has no view.</summary>
-    public int? Protocol => hosts is { Protocol: > 0 } ? hosts.Protocol : null;
+    public int? Protocol => hosts.Protocol > 0 ? hosts.Protocol : null;
 
-    public int? PossibleProtocol => Protocol is null ? null : hosts?.PossibleProtocol(missing);
+    public int? PossibleProtocol => Protocol is null ? null : hosts.PossibleProtocol(missing);
 
     public int Ready => status.Nodes.Count(node => ReportOf(node).Readiness == HostReadiness.Ready);
 
     /// <summary>How many hosts are not ready, but have no known content left to copy.</summary>
-    public int Settling => hosts?.Rows.Count(row =>
-        row is { Readiness: HostReadiness.Saving or HostReadiness.Unknown or HostReadiness.CatchingUp, CheckpointsLeft: 0 }) ?? 0;
+    public int Settling => hosts.Rows.Count(row =>
+        row is { Readiness: HostReadiness.Saving or HostReadiness.Unknown or HostReadiness.CatchingUp, CheckpointsLeft: 0 });
 
     /// <summary>The hosts of the view that are not known to hold everything, each with the reason.</summary>
     public IEnumerable<string> NotReady => status.Nodes
@@ -26,7 +25,7 @@ public sealed class HostsView(NodeStatus status, NodeHosts? hosts, int missing)
         .Select(node => $"{node.NodeName} ({ReportOf(node).Text})");
 
     public HostReport ReportOf(NodeRow node) =>
-        hosts?.Rows.FirstOrDefault(row => row.Host == node.Host) ?? new(node.Host, null, HostReadiness.Unknown);
+        hosts.Rows.FirstOrDefault(row => row.Host == node.Host) ?? new(node.Host, null, HostReadiness.Unknown);
 
     public string ReleaseOf(NodeRow node) => ReportOf(node).Release?.Version.Split('+', 2) switch
     {
@@ -37,7 +36,7 @@ public sealed class HostsView(NodeStatus status, NodeHosts? hosts, int missing)
 
     public void WriteText(TextWriter to, Style style)
     {
-        if (hosts is not { Protocol: > 0 })
+        if (Protocol is null)
             return;
         to.WriteLine($"protocol {hosts.Protocol}{UpgradeText(hosts)}");
         foreach (var host in status.Serving ? NotReady : [])

@@ -4,16 +4,15 @@ using Checkpoint.Cli.Output;
 namespace Checkpoint.Cli.Views;
 
 /// <summary>What <c>status</c> shows of the links between the host that answered and the others.</summary>
-/// <param name="rows">Null: the host is older than the question.</param>
 /// <param name="nameOf">The name of a host's node.</param>
-public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func<HostId, string> nameOf)
+public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow> rows, Func<HostId, string> nameOf)
 {
     /// <summary>Of the links between the host that answered and the others of its view.</summary>
     public IReadOnlyList<SessionProtocol.LinkDelay> Delays { get; init; } = [];
 
     public void WriteText(TextWriter to, Style style)
     {
-        if (rows is null or [])
+        if (rows.Count == 0)
             return;
         to.WriteLine();
         var links = new TextTable("LINK TO", "CONTROL", "BULK", ">SENT", ">RECEIVED", ">ROUND TRIP", ">HEARTBEAT GAPS", ">P50", ">P99", ">P99.9", ">MAX", ">DELAY");
@@ -37,7 +36,7 @@ public sealed class LinksView(IReadOnlyList<SessionProtocol.LinkRow>? rows, Func
         links.Write(to, style);
     }
 
-    internal IEnumerable<LinkJson>? ToJson() => rows?.Select(row => new LinkJson(
+    internal IEnumerable<LinkJson> ToJson() => rows.Select(row => new LinkJson(
         nameOf(row.Host),
         row.Host.ToString(),
         Text(row.Control),

@@ -10,9 +10,9 @@ internal static class MirrorView
 {
     public static string TimeOf(MirrorStatus status) => status.RoundTime == 0 ? "an unknown time" : DurationText.OfTime(status.RoundTime);
 
-    public static void WriteText(TextWriter to, NodeMirrors? mirrors)
+    public static void WriteText(TextWriter to, NodeMirrors mirrors)
     {
-        if (mirrors is not { Rows.Count: > 0 })
+        if (mirrors.Rows.Count == 0)
             return;
         to.WriteLine();
         foreach (var report in mirrors.Rows)

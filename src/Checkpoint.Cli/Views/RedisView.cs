@@ -4,14 +4,13 @@ using Checkpoint.Cli.Output;
 namespace Checkpoint.Cli.Views;
 
 /// <summary>The Redis users and databases in <c>status</c>.</summary>
-/// <param name="redis">Null: the host is older than the question.</param>
-public sealed class RedisView(SessionProtocol.NodeRedis? redis)
+public sealed class RedisView(SessionProtocol.NodeRedis redis)
 {
     public IReadOnlyList<SessionProtocol.RedisRefusalRow> Refusals { get; init; } = [];
 
     public void WriteText(TextWriter to, Style style)
     {
-        if (redis is not { Users.Count: > 0 })
+        if (redis.Users.Count == 0)
             return;
         to.WriteLine();
         var users = new TextTable("REDIS USER", ">CONNECTIONS HERE", ">BUFFERED", ">COMMANDS", ">P50", ">P99");
@@ -39,7 +38,7 @@ public sealed class RedisView(SessionProtocol.NodeRedis? redis)
         databases.Write(to, style);
     }
 
-    internal IEnumerable<RedisUserJson>? ToJson() => redis?.Users.Select(user => new RedisUserJson(
+    internal IEnumerable<RedisUserJson> ToJson() => redis.Users.Select(user => new RedisUserJson(
         user.Name,
         user.Connections,
         user.BufferedBytes,

@@ -5,15 +5,14 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Cli.Views;
 
 /// <summary>The relays in <c>status</c>.</summary>
-/// <param name="relays">Null: the host is older than the question.</param>
-public sealed class RelaysView(SessionProtocol.NodeRelays? relays)
+public static class RelaysView
 {
     /// <summary>Follows the name of the answering host.</summary>
-    public string Through => relays?.Through is { } name ? $" through relay {name}" : "";
+    public static string Through(SessionProtocol.NodeRelays relays) => relays.Through is { } name ? $" through relay {name}" : "";
 
-    public void WriteText(TextWriter to, Style style)
+    public static void WriteText(TextWriter to, SessionProtocol.NodeRelays relays, Style style)
     {
-        if (relays is not { Rows.Count: > 0 })
+        if (relays.Rows.Count == 0)
             return;
         to.WriteLine();
         var table = new TextTable("RELAY", "ADDRESS", ">CLIENTS HERE");
@@ -21,6 +20,4 @@ public sealed class RelaysView(SessionProtocol.NodeRelays? relays)
             table.Add(relay.Name, relay.Address, relay.Clients.ToString(CultureInfo.InvariantCulture));
         table.Write(to, style);
     }
-
-    internal SessionProtocol.NodeRelays? Relays => relays;
 }

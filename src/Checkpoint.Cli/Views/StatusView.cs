@@ -8,37 +8,35 @@ namespace Checkpoint.Cli.Views;
 /// <param name="checkpoints">From the same host, asked on the same connection right after <paramref name="status"/>.</param>
 /// <param name="limits">Of the host that answered.</param>
 /// <param name="links">See <see cref="LinksView"/>.</param>
-/// <param name="missing">Hosts that were there; null: the host is older than the question.</param>
-public sealed class StatusView(
+/// <param name="missing">Hosts that were there.</param>
+internal sealed class StatusView(
     SessionProtocol.NodeStatus status,
     IReadOnlyList<SessionProtocol.CheckpointRow> checkpoints,
     IReadOnlyList<SessionProtocol.LimitRow> limits,
     ClocksView clocks,
-    IReadOnlyList<SessionProtocol.LinkRow>? links,
-    IReadOnlyList<SessionProtocol.MissingRow>? missing)
+    IReadOnlyList<SessionProtocol.LinkRow> links,
+    IReadOnlyList<SessionProtocol.MissingRow> missing)
 {
     private const int NamesShownMax = 4;
     private const string WhatWaits = "create, unlink, first open, last close and view changes wait; reads and updates continue";
     private const string OnlyViewsWait = "failovers and joins wait; all calls continue";
 
-    /// <summary>Null: there was none, or the host is older than the question.</summary>
+    /// <summary>Null: there was none.</summary>
     public SessionProtocol.Loss? LastLoss { get; init; }
 
     public IReadOnlyList<Alarm> Alarms { get; init; } = [];
 
-    /// <summary>Null: the host is older than the question.</summary>
-    public SessionProtocol.NodeStore? Store { get; init; }
+    public required SessionProtocol.NodeStore Store { get; init; }
 
     public IReadOnlyList<SessionProtocol.LinkDelay> Delays { get; init; } = [];
 
-    public HostsView Hosts { get; init; } = new(status, null, 0);
+    public required HostsView Hosts { get; init; }
 
-    public RelaysView Relays { get; init; } = new(null);
+    public required SessionProtocol.NodeRelays Relays { get; init; }
 
-    /// <summary>Null before host protocol 9.</summary>
-    internal MirrorProtocol.NodeMirrors? Mirrors { get; init; }
+    public required MirrorProtocol.NodeMirrors Mirrors { get; init; }
 
-    public RedisView Redis { get; init; } = new(null);
+    public required RedisView Redis { get; init; }
 
     private string WhatGoesOn => !status.Serving ? "" : $": {(status.Journal is "etcd" or "kubernetes" ? OnlyViewsWait : WhatWaits)}";
 
@@ -52,9 +50,10 @@ public sealed class StatusView(
         var serving = status.Serving ? style.Good("serving") : style.Bad("not serving");
         if (status.Serving && Alarms.Any(alarm => alarm.Kind == Alarm.CommitsStuck))
             serving = style.Bad("commits are stuck");
-        to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {style.Bold(status.NodeName)}{Relays.Through}");
+        var answering = style.Bold(status.NodeName) + RelaysView.Through(Relays);
+        to.WriteLine($"view {status.ViewNumber}, {serving}, {HostCount.Of(status, missing)}; answered by {answering}");
         to.WriteLine($"journal {status.Journal}{(status.JournalAway ? $", {style.Bad("unavailable")}{WhatGoesOn}" : "")}");
-        if (Store?.Figures is { } store)
+        if (Store.Figures is { } store)
             to.WriteLine(FormattableString.Invariant($"store {Store.Directory}: {store.Checkpoints} checkpoints, {SizeText.Of(store.Bytes)}, {store.Lag / 1e9:0.0} s behind"));
         Hosts.WriteText(to, style);
         foreach (var alarm in Alarms)
@@ -67,13 +66,13 @@ public sealed class StatusView(
             to.WriteLine($"{style.Bad("quarantined")} {aside.Count}: {Shown(aside)}");
         if (clocks.Warning is { } apart)
             to.WriteLine($"{style.Bad("clocks")} {apart}");
-        foreach (var host in missing ?? [])
+        foreach (var host in missing)
             to.WriteLine($"{style.Bad("missing")} {host.NodeName} at {host.Host.Address} since {DurationText.OfTime(host.Since)}: {(host.HasLeft ? "it has left" : "it does not answer")}");
         WriteLimits(to, style);
         to.WriteLine();
         WriteNodes(to, style);
         Links.WriteText(to, style);
-        Relays.WriteText(to, style);
+        RelaysView.WriteText(to, Relays, style);
         MirrorView.WriteText(to, Mirrors);
         Redis.WriteText(to, style);
         if (status.Sessions.Count == 0)
@@ -86,7 +85,7 @@ public sealed class StatusView(
         clients.Write(to, style);
     }
 
-    internal StatusJson ToJson() => new(
+    public StatusJson ToJson() => new(
         status.NodeName,
         status.Host.ToString(),
         status.ViewNumber,
@@ -95,7 +94,7 @@ public sealed class StatusView(
         status.JournalAway,
         Hosts.Protocol,
         Hosts.PossibleProtocol,
-        Store?.Figures is { } store ? new(Store.Directory, store.Checkpoints, store.Bytes, store.Lag, store.IsFailing) : null,
+        Store.Figures is { } store ? new(Store.Directory, store.Checkpoints, store.Bytes, store.Lag, store.IsFailing) : null,
         Alarms.Select(alarm => new AlarmJson(alarm.Kind, alarm.What, alarm.Advice)),
         status.Checkpoints,
         status.BytesUsed,
@@ -103,13 +102,13 @@ public sealed class StatusView(
         SetAside(),
         limits,
         status.Nodes.Select(JsonOf),
-        missing?.Select(host => new MissingJson(host.NodeName, host.Host.ToString(), host.Since, host.HasLeft)),
+        missing.Select(host => new MissingJson(host.NodeName, host.Host.ToString(), host.Since, host.HasLeft)),
         LastLoss is null ? null : LossView.ToJson(LastLoss),
         Links.ToJson(),
-        Relays.Relays?.Through,
-        Relays.Relays?.Rows,
-        Mirrors?.NotMirrored,
-        Mirrors?.Rows.Select(MirrorView.ToJson),
+        Relays.Through,
+        Relays.Rows,
+        Mirrors.NotMirrored,
+        Mirrors.Rows.Select(MirrorView.ToJson),
         Redis.ToJson(),
         status.Sessions.Select(session => new SessionJson(session.Session.ToString(), session.ClientName, session.Handles)));
 
@@ -211,14 +210,14 @@ internal sealed record StatusJson(
     IEnumerable<string> SetAside,
     IEnumerable<SessionProtocol.LimitRow> Limits,
     IEnumerable<NodeJson> Nodes,
-    IEnumerable<MissingJson>? Missing,
+    IEnumerable<MissingJson> Missing,
     LossJson? LastLoss,
-    IEnumerable<LinkJson>? Links,
+    IEnumerable<LinkJson> Links,
     string? Relay,
-    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<SessionProtocol.RelayRow>? Relays,
-    [property: JsonIgnore(Condition = WhenWritingNull)] int? NotMirrored,
-    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<MirrorJson>? Mirrors,
-    [property: JsonIgnore(Condition = WhenWritingNull)] IEnumerable<RedisUserJson>? RedisUsers,
+    IEnumerable<SessionProtocol.RelayRow> Relays,
+    int NotMirrored,
+    IEnumerable<MirrorJson> Mirrors,
+    IEnumerable<RedisUserJson> RedisUsers,
     IEnumerable<SessionJson> Sessions);
 
 internal sealed record StoreJson(string Directory, int Checkpoints, long Bytes, long Lag, bool Failing);
