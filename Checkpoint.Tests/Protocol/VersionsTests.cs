@@ -12,16 +12,19 @@ namespace Checkpoint.Tests.Protocol;
 /// <summary>A cluster is upgraded host by host, while programs run on with the library that they have loaded: what is said may not change in silence.</summary>
 public sealed class VersionsTests
 {
+    /// <summary>The protocol of the first golden samples. Each later one has only added to them.</summary>
+    private const int First = 4;
+
     [Fact(DisplayName = "Hosts of one protocol version say the same bytes to one another, and write the same rows")]
     public void Hosts()
     {
-        var said = SamplesOf(HostProtocol.Oldest)
+        var said = SamplesOf(First)
             .Concat(CheckpointEventCodecTests.Golden.Select(row => $"{row[0]} {row[1]}"))
             .Concat(CheckpointMessageCodecTests.Messages.Select(message => Convert.ToHexString(CheckpointMessageCodec.Encode(message, now: 0))))
             .Concat(HostConfiguration.From(NodeText.Parse(NodeText.Right)).Node.ComparedLimits().Where(limit => limit.Key != HelloRules.Release).Select(limit => limit.ToString()));
 
         AssertPinned(
-            said, HostProtocol.Oldest, (4, "C05BF318E1B984EF"),
+            said, First, (4, "C05BF318E1B984EF"),
             "A released protocol never changes: add a kind that only an unreleased protocol sends");
     }
 
@@ -31,6 +34,7 @@ public sealed class VersionsTests
     [InlineData(7, "B958D6727A578AD9")]
     [InlineData(8, "A52B99AAF52448F1")]
     [InlineData(9, "CB5313FFE7E1E9E7")]
+    [InlineData(10, "C9B58EAA4FA95885")]
     public void Additions(int protocol, string hash) => AssertPinned(
         SamplesOf(protocol), protocol, (protocol, hash),
         "A released protocol never changes: add a kind that only an unreleased protocol sends");
@@ -44,9 +48,9 @@ public sealed class VersionsTests
         .Concat(File.ReadAllLines(Golden("Content", "content-golden.txt")))
         .Where(line => ProtocolOf(line) == protocol);
 
-    /// <summary>The name of a sample has "v6-" if protocol 6 has added it, and no such mark if the oldest protocol has it.</summary>
-    private static int ProtocolOf(string sample) => Enumerable.Range(HostProtocol.Oldest + 1, HostProtocol.Version - HostProtocol.Oldest)
-        .FirstOrDefault(protocol => sample.Contains($"v{protocol}-", StringComparison.Ordinal), HostProtocol.Oldest);
+    /// <summary>The name of a sample has "v6-" if protocol 6 has added it, and no such mark if protocol 4 had it.</summary>
+    private static int ProtocolOf(string sample) => Enumerable.Range(First + 1, HostProtocol.Version - First)
+        .FirstOrDefault(protocol => sample.Contains($"v{protocol}-", StringComparison.Ordinal), First);
 
     private static void AssertPinned(IEnumerable<string> said, int version, (int, string) pinned, string rule)
     {

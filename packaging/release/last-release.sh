@@ -4,7 +4,7 @@
 set -euo pipefail
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
-commit=db3f2ad0 # This is release 0.8.
+commit=8bb1e7a2 # This is release 0.9.
 
 fail() {
   echo "last-release.sh: $*" >&2
