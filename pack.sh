@@ -113,20 +113,13 @@ install_tool() {
   dotnet tool install --global Checkpoint.Tool --version "$version" --source "$packed"
 }
 
-# Release 0.4 and earlier registered a folder in the clone. If that is gone, every restore of this user fails, and so would ours.
 register_source() {
-  local package
   mkdir -p "$installed"
   if [ -z "$registered" ]; then
     dotnet nuget add source "$installed" --name checkpoint
-  elif [ "$registered" != "$installed" ]; then
-    # The user's projects may refer to the versions in the earlier folder.
-    for package in "$registered"/Checkpoint.*.nupkg; do
-      [ ! -f "$package" ] || [ -f "$installed/${package##*/}" ] || cp "$package" "$installed"
-    done
-    dotnet nuget update source checkpoint --source "$installed"
+  else
+    dotnet nuget enable source checkpoint >/dev/null
   fi
-  [ -z "$registered" ] || dotnet nuget enable source checkpoint >/dev/null
 }
 
 install_packages() {
@@ -164,7 +157,8 @@ fi
 output=$(realpath -m "$output")
 packed=$output
 if [ -n "$install" ]; then
-  [[ $registered != *://* ]] || fail "the NuGet source 'checkpoint' is a feed of yours. Install from that feed, or give it another name"
+  [ "${registered:-$installed}" = "$installed" ] ||
+    fail "the NuGet source 'checkpoint' is $registered, not $installed. Give it another name, or run: dotnet nuget remove source checkpoint"
   step "registering the NuGet source 'checkpoint'" register_source
   # The output folder may also hold packages of other builds, which must not be installed.
   packed=$PWD/.build/pack/packages

@@ -8,7 +8,8 @@ public sealed class DebianUpgradeTests(DpkgRoot root) : IClassFixture<DpkgRoot>,
 {
     private const string Edited = "# The operator's own.\n";
 
-    private static readonly string[] Origins = ["0.5", "0.6", "present"];
+    /// <summary>dpkg of a machine that is older than 0.9 may still record the files as conffiles.</summary>
+    private static readonly string[] Origins = ["conffiles", "present"];
 
     private readonly string[] _files = [root.PathOf("etc/checkpoint/node.conf"), root.PathOf("etc/logrotate.d/checkpoint-tools")];
 
@@ -40,10 +41,10 @@ public sealed class DebianUpgradeTests(DpkgRoot root) : IClassFixture<DpkgRoot>,
     }
 
     [DpkgFact(DisplayName = "Edited files outlast an upgrade with new templates, going back, and upgrading again")]
-    public Task Back_and_forth() => FromEachOriginAsync(async origin =>
+    public Task Back_and_forth() => FromEachOriginAsync(async () =>
     {
         Edit();
-        foreach (var packages in (string[])["present", "next", origin, "next"])
+        foreach (var packages in (string[])["present", "next", "present", "next"])
         {
             await root.InstallAsync(packages);
             AssertStartedWithEdits();
@@ -51,7 +52,7 @@ public sealed class DebianUpgradeTests(DpkgRoot root) : IClassFixture<DpkgRoot>,
     });
 
     [DpkgFact(DisplayName = "Deleted files stay deleted, and the upgrade names the host's template")]
-    public Task Deleted() => FromEachOriginAsync(async _ =>
+    public Task Deleted() => FromEachOriginAsync(async () =>
     {
         Array.ForEach(_files, File.Delete);
 
@@ -63,7 +64,7 @@ public sealed class DebianUpgradeTests(DpkgRoot root) : IClassFixture<DpkgRoot>,
     });
 
     [DpkgFact(DisplayName = "A failed upgrade starts the old host again, and the next one succeeds")]
-    public Task Failed() => FromEachOriginAsync(async _ =>
+    public Task Failed() => FromEachOriginAsync(async () =>
     {
         Edit();
 
@@ -74,22 +75,8 @@ public sealed class DebianUpgradeTests(DpkgRoot root) : IClassFixture<DpkgRoot>,
         AssertStartedWithEdits();
     });
 
-    [DpkgFact(DisplayName = "An upgrade repairs a machine on which 0.6 has stopped at dpkg's question")]
-    public async Task Repaired()
-    {
-        await root.InstallAsync("0.5");
-        Edit();
-        var stopped = await root.TryInstallAsync("0.6");
-        Assert.Contains("end of file on stdin at conffile prompt", stopped.Error, StringComparison.Ordinal);
-        Assert.False(root.IsHostStarted);
-
-        await root.InstallAsync("present");
-
-        AssertStartedWithEdits();
-    }
-
     [DpkgFact(DisplayName = "Remove keeps the files for the next installation, and purge deletes them")]
-    public Task Removed() => FromEachOriginAsync(async _ =>
+    public Task Removed() => FromEachOriginAsync(async () =>
     {
         Edit();
 
@@ -101,12 +88,12 @@ public sealed class DebianUpgradeTests(DpkgRoot root) : IClassFixture<DpkgRoot>,
         Assert.Empty(Directory.GetDirectories(root.PathOf("etc")));
     });
 
-    private async Task FromEachOriginAsync(Func<string, Task> test)
+    private async Task FromEachOriginAsync(Func<Task> test)
     {
         foreach (var origin in Origins)
         {
             await root.InstallAsync(origin);
-            await test(origin);
+            await test();
             await root.PurgeAsync();
         }
     }

@@ -57,30 +57,30 @@ public sealed class InstallTests : IDisposable
         Assert.Equal("first build", await RestoreAsync());
     }
 
-    [Fact(DisplayName = "An install repairs the source of an earlier one whose folder is gone, before its own restore needs it")]
-    [Trait("Category", "Release")]
-    public async Task MissingFolderIsReplaced()
-    {
-        WriteSources($"""<add key="checkpoint" value="{PathOf("gone/.build/packages")}" />""");
-
-        await SucceedAsync("bash clone/pack.sh --install");
-
-        Assert.Equal("first build", await RestoreAsync());
-    }
-
-    [Fact(DisplayName = "An install keeps the other versions of an earlier source, and replaces its own version in NuGet's cache")]
+    [Fact(DisplayName = "An install keeps the other versions in its source, and replaces its own version in NuGet's cache")]
     [Trait("Category", "Release")]
     public async Task ReinstallReachesProjects()
     {
-        WritePackage("earlier", "1.0.0", "old release");
-        WritePackage("earlier", "1.2.3", "old build");
-        WriteSources($"""<add key="checkpoint" value="{PathOf("earlier")}" />""");
+        WritePackage("data/checkpoint/packages", "1.0.0", "old release");
+        WritePackage("data/checkpoint/packages", "1.2.3", "old build");
+        WriteSources($"""<add key="checkpoint" value="{PathOf("data/checkpoint/packages")}" />""");
         Assert.Equal("old build", await RestoreAsync());
 
-        await SucceedAsync("XDG_DATA_HOME=$PWD/data bash clone/pack.sh --install && rm -r earlier");
+        await SucceedAsync("XDG_DATA_HOME=$PWD/data bash clone/pack.sh --install");
 
         Assert.Equal("first build", await RestoreAsync());
         Assert.True(File.Exists(PathOf("data/checkpoint/packages/Checkpoint.Client.1.0.0.nupkg")));
+    }
+
+    [Fact(DisplayName = "An install refuses a source of its name in another folder, and names the way out")]
+    public async Task OtherFolderIsRefused()
+    {
+        WriteSources($"""<add key="checkpoint" value="{PathOf("elsewhere")}" />""");
+
+        var install = await RunAsync("bash clone/pack.sh --install");
+
+        Assert.Equal(2, install.ExitCode);
+        Assert.Contains("dotnet nuget remove source checkpoint", install.Error, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "An uninstall removes the tool, the source and the packages, keeps the content, and can be repeated")]

@@ -4,7 +4,7 @@
 #   present    what packaging/deb.sh makes of programs that do nothing
 #   next       the same with a higher version and other templates
 #   broken     like next, but its preinst fails
-#   0.5, 0.6   stand-ins for those releases, with conffiles that differ
+#   conffiles  stand-ins that have the operator's files as conffiles
 # usage: Checkpoint.Tests/Packaging/dpkg-root.sh FOLDER
 set -euo pipefail
 umask 022
@@ -21,7 +21,7 @@ pack() { # tree folder version
   dpkg-deb --build "$1" "packages/$2"
 }
 
-mkdir -p bin dev etc tmp run/systemd/system var/lib/dpkg packages/{next,broken,0.5,0.6}
+mkdir -p bin dev etc tmp run/systemd/system var/lib/dpkg packages/{next,broken,conffiles}
 touch dev/null etc/passwd var/lib/dpkg/status
 for program in sh diff dpkg dpkg-deb dpkg-split install mv rm tar timeout; do
   cp "$(command -v "$program")" bin
@@ -54,8 +54,6 @@ for package in "${!conffiles[@]}"; do
     script "$old/DEBIAN/prerm" "deb-systemd-invoke stop"
     script "$old/DEBIAN/postinst" "deb-systemd-invoke start"
   fi
-  for release in 0.5 0.6; do
-    install -D -m 644 /dev/stdin "$old${conffiles[$package]}" <<<"# The file of $release."
-    pack "$old" "$release" "$release"
-  done
+  install -D -m 644 /dev/stdin "$old${conffiles[$package]}" <<<"# A conffile."
+  pack "$old" conffiles 0
 done

@@ -41,15 +41,13 @@ get poddisruptionbudget checkpoint >/dev/null
 pods=$(get pods --selector app=checkpoint --output 'jsonpath={range .items[*]}{.status.conditions[?(@.type=="Ready")].status}:{.metadata.name}{"\n"}{end}')
 [ -n "$pods" ] || { echo "${0##*/}: the namespace $namespace has no pod with the label app=checkpoint" >&2; exit 1; }
 count=$(echo "$pods" | grep -c .)
-replaced=
 for entry in $(echo "$pods" | LC_ALL=C sort); do
   pod=${entry#*:}
-  # A pod stays ready when its store or the journal fails. The newest pod is asked, because release 0.3 checks neither.
+  # A pod stays ready when its store or the journal fails.
   [ "${entry%%:*}" != True ] || retry "see $count hosts hold everything" \
-    kubectl exec --namespace "$namespace" "${replaced:-$pod}" -- checkpoint status --expect "$count"
+    kubectl exec --namespace "$namespace" "$pod" -- checkpoint status --expect "$count"
   uid=$(get pod "$pod" --output 'jsonpath={.metadata.uid}')
   retry "evict $pod" evict "$pod"
   retry "see a new $pod ready" is_replaced "$pod" "$uid"
   echo "$pod is replaced and ready"
-  replaced=$pod
 done
