@@ -171,15 +171,12 @@ wait "$native" || broken "the build of Checkpoint.Native failed"
 [ "$built" -eq 0 ] || broken "the build failed"
 
 # The tests would do this themselves, but no build may run beside those that have short leases.
-# They need the previous release, and one with an older protocol: 0.7 in the long suite, and 0.3 in the release suite.
 if [ -n "$is_slow" ]; then
-  step "building earlier releases, and installing Redis libraries"
+  step "building the last release, and installing Redis libraries"
   logged build Checkpoint.Tests/Redis/install-libraries.sh || broken "the Redis libraries for JavaScript could not be installed"
   if [ "$(git -c safe.directory='*' rev-parse --is-shallow-repository)" = false ]; then
-    oldest=(--protocol 8)
-    [ "$suite" != release ] || oldest=(--protocol 4)
-    CHECKPOINT_TRIAL_PROGRAMS=$output logged build tools/Checkpoint.Trials/run.sh upgrade --only-build "${oldest[@]}" ||
-      broken "the earlier releases could not be built"
+    CHECKPOINT_TRIAL_PROGRAMS=$output logged build tools/Checkpoint.Trials/run.sh upgrade --only-build ||
+      broken "the last release could not be built"
   fi
 fi
 

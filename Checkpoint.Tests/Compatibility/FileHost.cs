@@ -5,13 +5,16 @@ using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Logging;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Cluster;
+using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>A host in this process, started as <c>checkpointd --config FILE --set ...</c> starts it, from a node file of an earlier release.</summary>
+/// <summary>A host in this process, started as <c>checkpointd --config FILE --set ...</c> starts it.</summary>
 internal sealed class FileHost : IAsyncDisposable
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    public static readonly string TodaysFiles = Repository.PathOf("hocon");
 
     private readonly HostOrders _orders = new();
     private readonly TaskCompletionSource<string> _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -19,23 +22,22 @@ internal sealed class FileHost : IAsyncDisposable
     private readonly LineQueue _output;
     private readonly Task<HostEnds> _life;
 
+    /// <param name="files">The folder of node1.conf to node3.conf.</param>
     /// <param name="node">1 to 3.</param>
     /// <param name="directory">Takes the place of <c>.run</c>.</param>
     /// <param name="seeds">Ports on loopback. The one at <paramref name="node"/> is this host's.</param>
-    public FileHost(string release, int node, string directory, int[] seeds, params string[] settings)
+    public FileHost(string files, int node, string directory, int[] seeds, params string[] settings)
     {
-        string[] secret = release == Release.First ? [] : [$"checkpoint.secret-file={directory}/secret"];
-        var transport = release == Release.First ? "dot-netty.tcp" : "checkpoint-tcp";
-        var scheme = settings.Contains("akka.remote.dot-netty.tcp.enable-ssl=true") ? "akka.ssl.tcp" : "akka.tcp";
         string[] placed =
         [
             $"checkpoint.data-directory={directory}/node{node}",
             $"checkpoint.journal.file={directory}/journal.db",
+            $"checkpoint.secret-file={directory}/secret",
             .. TestTimes.Settings,
-            $"akka.remote.{transport}.port={seeds[node - 1]}",
-            $"akka.cluster.seed-nodes=[{string.Join(", ", seeds.Select(port => $"\"{scheme}://checkpoint@127.0.0.1:{port}\""))}]",
+            $"akka.remote.checkpoint-tcp.port={seeds[node - 1]}",
+            $"akka.cluster.seed-nodes=[{string.Join(", ", seeds.Select(port => $"\"akka.tcp://checkpoint@127.0.0.1:{port}\""))}]",
         ];
-        var loaded = HostConfiguration.Load(Release.PathOf(release, $"hocon/node{node}.conf"), [.. placed, .. secret, .. settings]);
+        var loaded = HostConfiguration.Load(Path.Combine(files, $"node{node}.conf"), [.. placed, .. settings]);
         var configuration = EmbeddedHost.WithOwnThreads(loaded with { Node = loaded.Node with { Agent = loaded.Node.Agent with { OwnsProcess = false } } });
         Options = configuration.Options;
         _output = new LineQueue("the test's log", _log, TimeProvider.System);

@@ -1,4 +1,6 @@
+using System.Text.Json;
 using Checkpoint.Host.Configuration;
+using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Journal;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
@@ -9,7 +11,7 @@ namespace Checkpoint.Tests.Compatibility;
 /// <summary>The host files that the last release shipped take effect.</summary>
 public sealed class HostFileTests : IDisposable
 {
-    private const string Last = Release.Eighth;
+    private const string Last = Release.Last;
     private const string Tcp = SocketTransport.Section;
 
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
@@ -71,6 +73,25 @@ public sealed class HostFileTests : IDisposable
         File.AppendAllText(file, $"\ninclude \"{Release.PathOf(Last, "hocon/carrier.conf")}\"\n");
 
         Assert.Empty(Load(file).Warnings);
+    }
+
+    [Fact(DisplayName = "The last release's file for a mirror is accepted without a warning")]
+    [Trait("Category", "Long")]
+    public async Task Mirror_file()
+    {
+        using var authority = new TestAuthority(_directory, "authority");
+        var text = await File.ReadAllTextAsync(Release.PathOf(Last, "packaged/mirror.conf"));
+        var file = Path.Combine(_directory, "own.conf");
+        await File.WriteAllTextAsync(file, text
+            .Replace("/etc/checkpoint-mirror/mirror.pem", authority.Issue("mirror"))
+            .Replace("/etc/checkpoint-mirror/mirror.key", "")
+            .Replace("/etc/checkpoint-mirror/authority.pem", authority.PemFile));
+        var program = HostUnderTest.Program(Path.Combine(_directory, "checkpointd"));
+
+        var run = await CliRun.OfAsync("config", "check", file, "--json", "--host-program", program);
+
+        Assert.True(run.ExitCode == 0, run.Out + run.Error);
+        Assert.Empty(JsonSerializer.Deserialize<JsonElement>(run.Out).GetProperty("warnings").EnumerateArray());
     }
 
     private static HostConfiguration Load(string file, params string[] settings) => HostConfiguration.Load(file, settings, process: null);

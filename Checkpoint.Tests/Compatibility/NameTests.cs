@@ -18,38 +18,34 @@ public sealed partial class NameTests
 {
     private const int ArgumentsMax = 4;
 
-    public static TheoryData<string> Releases => Release.All;
-
-    [Theory(DisplayName = "Each command, option, alias and number of arguments of an earlier release is accepted")]
-    [MemberData(nameof(Releases))]
-    public void Command_line(string release)
+    [Fact(DisplayName = "Each command, option, alias and number of arguments of the last release is accepted")]
+    public void Command_line()
     {
         var terminal = new Terminal(Stream.Null, TextWriter.Null, Stream.Null, false, false, _ => null, TimeProvider.System);
 
-        Release.AssertKept(release, "command-line.txt", Accepted(new CommandTree(terminal).Root, "checkpoint", []));
+        Release.AssertKept(Release.Last, "command-line.txt", Accepted(new CommandTree(terminal).Root, "checkpoint", []));
     }
 
-    [Theory(DisplayName = "Each exit code of an earlier release has the same meaning")]
-    [MemberData(nameof(Releases))]
-    public void Exit_codes(string release) => Release.AssertKept(
-        release, "exit-codes.txt", [.. Constants("checkpoint", typeof(ExitCode)), .. Constants("checkpointd", typeof(Checkpoint.Host.Lifecycle.ExitCode))]);
+    [Fact(DisplayName = "Each exit code of the last release has the same meaning")]
+    public void Exit_codes() => Release.AssertKept(
+        Release.Last,
+        "exit-codes.txt",
+        [.. Constants("checkpoint", typeof(ExitCode)), .. Constants("checkpointd", typeof(Checkpoint.Host.Lifecycle.ExitCode))]);
 
-    [Theory(DisplayName = "Each configuration key of an earlier release is accepted with the default that it had")]
-    [MemberData(nameof(Releases))]
-    public void Keys(string release)
+    [Fact(DisplayName = "Each configuration key of the last release is accepted with the default that it had")]
+    public void Keys()
     {
-        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(release, "defaults.conf")));
+        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(Release.Last, "defaults.conf")));
         var node = NodeText.Parse($"{NodeText.Right}checkpoint.faults.enabled = on\n");
 
         Assert.True(ConfigKeys.Below(defaults, "checkpoint").Count > 40, "the keys were not recognized");
         Assert.Empty(NodeText.FaultsOf(() => HostConfiguration.From(node.WithFallback(defaults))));
     }
 
-    [Theory(DisplayName = "Each configuration key since the third release has the same default")]
-    [MemberData(nameof(Release.SinceThird), MemberType = typeof(Release))]
-    public void Defaults(string release)
+    [Fact(DisplayName = "Each configuration key of the last release has the same default")]
+    public void Defaults()
     {
-        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(release, "defaults.conf")));
+        var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(Release.Last, "defaults.conf")));
         var today = ConfigurationFactory.ParseString(Repository.Read("hocon/checkpoint.reference.conf"));
 
         Assert.Equal(Values(defaults), Values(today));
@@ -58,21 +54,19 @@ public sealed partial class NameTests
             ConfigKeys.Below(defaults, "checkpoint").Select(key => $"{key} = {config.GetValue($"checkpoint.{key}")}");
     }
 
-    [Theory(DisplayName = "Each key of the transport of an earlier release exists")]
-    [MemberData(nameof(Release.SinceSecond), MemberType = typeof(Release))]
-    public void Transport_keys(string release) =>
-        Release.AssertKept(release, "transport-keys.txt", ConfigKeys.Of(SocketTransportOptions.Reference.Root, SocketTransport.Section));
+    [Fact(DisplayName = "Each key of the transport of the last release exists")]
+    public void Transport_keys() => Release.AssertKept(
+        Release.Last, "transport-keys.txt", ConfigKeys.Of(SocketTransportOptions.Reference.Root, SocketTransport.Section));
 
     /// <summary>For what no quick test can run, such as the JSON of <c>bench</c> or the variables of systemd.</summary>
-    [Theory(DisplayName = "Each JSON field, environment variable, client metric and checkpointd option of an earlier release is still named in the product's source")]
-    [MemberData(nameof(Releases))]
-    public void Source_names(string release)
+    [Fact(DisplayName = "Each JSON field, variable, client metric and checkpointd option of the last release is still in the source")]
+    public void Source_names()
     {
         var sources = Repository.Files.Where(file => Path.GetExtension(file) is ".cs" or ".c" && !file.Contains("Tests/", StringComparison.OrdinalIgnoreCase));
         var literals = sources.SelectMany(file =>
             Literal().Matches(Repository.Read(file)).Select(name => $"{ProgramOf(file)} {name.Groups[1]}"));
 
-        Release.AssertKept(release, "source-names.txt", literals.Concat(GeneratedJsonFields()));
+        Release.AssertKept(Release.Last, "source-names.txt", literals.Concat(GeneratedJsonFields()));
     }
 
     /// <summary>The generator of System.Text.Json keeps each name that it writes in a field of its context.</summary>

@@ -4,23 +4,15 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>C programs of earlier releases still compile, link and load: everything in the lists of a release must still exist.</summary>
+/// <summary>C programs of the last release still compile, link and load: everything in its lists must still exist.</summary>
 public sealed class NativeCompatibilityTests
 {
-    private const string TestData = "Checkpoint.Tests/Compatibility/testdata/";
-
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    /// <summary>Every release that has a list of C exports.</summary>
-    public static TheoryData<string> Releases { get; } = new(Repository.Files
-        .Where(file => file.StartsWith(TestData, StringComparison.Ordinal) && Path.GetFileName(file) == "c-exports.txt")
-        .Select(file => file[TestData.Length..].Split('/')[0]));
-
-    [Theory(DisplayName = "Each C library keeps its soname and every exported symbol with its version")]
-    [MemberData(nameof(Releases))]
-    public void Exports(string release)
+    [Fact(DisplayName = "Each C library keeps its soname and every exported symbol with its version")]
+    public void Exports()
     {
-        var expected = Lines(release, "c-exports.txt");
+        var expected = Lines("c-exports.txt");
 
         var exported = expected.Select(line => line.Split(' ')[0]).Distinct()
             .SelectMany(file =>
@@ -33,16 +25,15 @@ public sealed class NativeCompatibilityTests
         Assert.Empty(expected.Except(exported));
     }
 
-    [Theory(DisplayName = "Each C header still exists and declares its macros, types, members, functions and enumerator values")]
-    [MemberData(nameof(Releases))]
+    [Fact(DisplayName = "Each C header still exists and declares its macros, types, members, functions and enumerator values")]
     [Trait("Category", "Long")]
-    public async Task Headers(string release)
+    public async Task Headers()
     {
         var folder = Directory.CreateTempSubdirectory("headers-");
         try
         {
             List<string> arguments = ["-std=c11", "-Wall", "-Werror", "-fsyntax-only", "-I", Repository.PathOf("Checkpoint.Native/include")];
-            foreach (var names in NamesByHeader(release))
+            foreach (var names in NamesByHeader())
             {
                 var program = Path.Combine(folder.FullName, $"{names.Key.Replace('/', '-')}.c");
                 await File.WriteAllLinesAsync(program, [$"#include <{names.Key}>", "#include <stddef.h>", .. names.Select(UseOf)]);
@@ -59,13 +50,12 @@ public sealed class NativeCompatibilityTests
         }
     }
 
-    [Theory(DisplayName = "The C library keeps its pkg-config names, its CMake package and its environment variables")]
-    [MemberData(nameof(Releases))]
-    public void Names(string release)
+    [Fact(DisplayName = "The C library keeps its pkg-config names, its CMake package and its environment variables")]
+    public void Names()
     {
         var libraries = new[] { NativeBuild.OpenSaf, NativeBuild.OpenAis }.Select(file => File.ReadAllText(file, Encoding.Latin1)).ToList();
 
-        Assert.All(Lines(release, "c-names.txt"), line => Assert.True(Exists(line), $"{line} is gone"));
+        Assert.All(Lines("c-names.txt"), line => Assert.True(Exists(line), $"{line} is gone"));
 
         bool Exists(string line) => line.Split(' ') switch
         {
@@ -76,11 +66,11 @@ public sealed class NativeCompatibilityTests
         };
     }
 
-    private static ILookup<string, string> NamesByHeader(string release)
+    private static ILookup<string, string> NamesByHeader()
     {
         List<(string Header, string Name)> names = [];
         string[] headers = [];
-        foreach (var line in Lines(release, "c-headers.txt"))
+        foreach (var line in Lines("c-headers.txt"))
         {
             if (line.StartsWith('['))
                 headers = line.Trim('[', ']').Split(' ');
@@ -102,9 +92,9 @@ public sealed class NativeCompatibilityTests
         _ => throw new InvalidDataException($"unknown line in c-headers.txt: {line}"),
     };
 
-    private static List<string> Lines(string release, string list)
+    private static List<string> Lines(string list)
     {
-        var lines = File.ReadLines(Repository.PathOf($"{TestData}{release}/{list}")).Where(line => line is not ("" or ['#', ..])).ToList();
+        var lines = Release.Lines(Release.Last, list).Where(line => line is not ("" or ['#', ..])).ToList();
         Assert.NotEmpty(lines);
         return lines;
     }

@@ -8,7 +8,7 @@ using static Checkpoint.Tests.NeedsFactAttribute;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// Runs the command line and the libraries of each release against every kind of content and file that today's hosts can make. The
+/// Runs the command line and the libraries of the last release against every kind of content and file that today's hosts can make. The
 /// command line stands for the .NET library, with which it was built. A new kind of content belongs in <see cref="FillAsync"/>.
 /// </summary>
 [Trait("Category", "Long")]
@@ -25,44 +25,23 @@ public sealed class NewContentSpecs : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
 
-    [NeedsFact(History, DisplayName = "The programs of 0.7 and 0.8 read today's content rightly or refuse it, and destroy no backup")]
-    public Task Recent() => CheckAsync(7, 8);
-
-    [NeedsFact(History, DisplayName = "The programs of 0.3 to 0.6 do the same")]
-    [Trait("Category", "Release")]
-    public Task Older() => CheckAsync(3, 4, 5, 6);
-
-    private static async Task<string> BuildAsync(int release)
+    [NeedsFact(History, DisplayName = "The programs of the last release read today's content, and exchange backups with today's")]
+    public async Task Last_release()
     {
-        var build = await NativeRun.OfAsync(
-            Repository.PathOf("tools/Checkpoint.Trials/run.sh"),
-            ["upgrade", "--only-build", "--from", $"0.{release}"],
-            socket: "",
-            TimeSpan.FromMinutes(8),
-            ("CHECKPOINT_TRIAL_PROGRAMS", AppContext.BaseDirectory));
-        Assert.True(build.ExitCode == 0, build.Error);
-        return Path.GetFullPath("../../..", build.Out.Trim());
+        var build = await LastBuild.GetAsync();
+        _tool = build.Tool;
+        await _cluster.StartAsync(0);
+
+        await FillAsync();
+
+        await CheckReadsAsync();
+        await CheckBackupsAsync();
+        await CheckLibraryAsync(build.Library);
     }
 
     private static Dictionary<string, string?> ElementsOf(string dump) =>
         JsonNode.Parse(
             dump)!["sections"]!.AsArray().ToDictionary(section => $"{section!["id"]}", section => section!["elements"]?.ToJsonString());
-
-    private async Task CheckAsync(params int[] releases)
-    {
-        List<string> builds = [];
-        foreach (var release in releases)
-            builds.Add(await BuildAsync(release));
-        await _cluster.StartAsync(0);
-        await FillAsync();
-        foreach (var (release, build) in releases.Zip(builds))
-        {
-            _tool = $"{build}/Checkpoint.Cli/release/checkpoint";
-            await CheckReadsAsync(release);
-            await CheckBackupsAsync(release);
-            await CheckLibraryAsync(Path.GetFullPath("../../../Checkpoint.Native/build", build));
-        }
-    }
 
     /// <summary>The checkpoint "zero" has all kinds of keys, "one" only a trimmed list, and "raised" a raised limit.</summary>
     private async Task FillAsync()
@@ -94,47 +73,33 @@ public sealed class NewContentSpecs : IAsyncLifetime
             await _cluster.RunAsync("import", file, name, "--as", $"safCkpt={name}");
     }
 
-    private async Task CheckReadsAsync(int release)
+    private async Task CheckReadsAsync()
     {
         foreach (var line in (string[])["status", "list", "show zero --sections", "show raised", "verify zero", "dump raised", "dump zero"])
             await SucceedAsync(line.Split(' '));
         Assert.Equal(await _cluster.RunAsync("get", "zero", "flat"), await SucceedAsync("get", "zero", "flat"));
 
-        // Collections came with 0.5, and streams with 0.6.
         var expected = ElementsOf(await _cluster.RunAsync("dump", "zero", "--json"));
         var found = ElementsOf(await SucceedAsync("dump", "zero", "--json"));
-        string[] streams = ["log", "jobs", "flat", "empty"];
         Assert.Equal(["text", "visitors"], expected.Keys.Where(key => expected[key] is null));
-        Assert.Equal(expected.Keys, found.Keys);
-        foreach (var key in expected.Keys.Where(key => release >= (streams.Contains(key) ? 6 : 5)))
-            Assert.True(expected[key] == found[key], $"0.{release} prints other elements of {key}");
+        Assert.Equal(expected, found);
     }
 
-    private async Task CheckBackupsAsync(int release)
+    private async Task CheckBackupsAsync()
     {
         foreach (var name in (string[])["zero", "one", "one.gz", "raised"])
         {
-            var file = Path.Combine(_cluster.Hosts.Directory, $"{release}-{name}");
+            var file = Path.Combine(_cluster.Hosts.Directory, $"today-{name}");
             var checkpoint = name.Split('.')[0];
             await _cluster.RunAsync("export", file, checkpoint);
-            var written = await File.ReadAllBytesAsync(file);
-            if (release == 8)
-            {
-                await SucceedAsync("import", file, "--as", $"copy-{name}");
-                continue;
-            }
-
-            Assert.Contains("has format 4", (await RunAsync("import", file)).Error);
-            Assert.Contains("written by a later release", (await RunAsync("export", file, checkpoint, "--replace")).Error);
-            Assert.Equal(written, await File.ReadAllBytesAsync(file));
+            await SucceedAsync("import", file, "--as", $"copy-{name}");
+            Assert.Equal(await DumpAsync(checkpoint), await DumpAsync($"copy-{name}"));
         }
 
-        // Release 0.3 exports no types.
-        var old = Path.Combine(_cluster.Hosts.Directory, $"{release}-old");
+        var old = Path.Combine(_cluster.Hosts.Directory, "old");
         await SucceedAsync("export", old, "zero");
-        await _cluster.RunAsync("import", old, "--as", $"old-{release}");
-        if (release > 3)
-            Assert.Equal(await DumpAsync("zero"), await DumpAsync($"old-{release}"));
+        await _cluster.RunAsync("import", old, "--as", "old");
+        Assert.Equal(await DumpAsync("zero"), await DumpAsync("old"));
         var tooLong = await CliRun.OfAsync("import", old, "--as", new('n', 257), "--socket", Socket);
         Assert.Contains("a checkpoint's name has 1 to 256 bytes", tooLong.Error);
     }
@@ -156,12 +121,9 @@ public sealed class NewContentSpecs : IAsyncLifetime
 
     private async Task<Dictionary<string, string?>> DumpAsync(string name) => ElementsOf(await _cluster.RunAsync("dump", name, "--json"));
 
-    private Task<NativeRun> RunAsync(params string[] arguments) =>
-        NativeRun.OfAsync(_tool, [.. arguments, "--timeout", "60s"], Socket, TimeSpan.FromMinutes(2));
-
     private async Task<string> SucceedAsync(params string[] arguments)
     {
-        var run = await RunAsync(arguments);
+        var run = await NativeRun.OfAsync(_tool, [.. arguments, "--timeout", "60s"], Socket, TimeSpan.FromMinutes(2));
         Assert.True(run.ExitCode == 0, $"{_tool} {string.Join(' ', arguments)}: {run.Error}");
         return run.Out;
     }

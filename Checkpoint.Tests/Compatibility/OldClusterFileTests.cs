@@ -11,6 +11,7 @@ public sealed class OldClusterFileTests
     [Theory(DisplayName = "A renewal from an earlier cluster.json describes the cluster and the machine as that release's bundle.json did")]
     [InlineData(Release.Seventh, "c")]
     [InlineData(Release.Eighth, "far-a")] // This is a mirror, so both files have format 2.
+    [InlineData(Release.Ninth, "far-a")]
     public async Task Plan_and_manifest(string release, string node)
     {
         var path = Release.PathOf(release, "bundle.json");
@@ -27,11 +28,13 @@ public sealed class OldClusterFileTests
         Release.AssertKept(release, "bundle.json", written.Concat(written.Select(line => line.TrimEnd(','))));
     }
 
-    [Fact(DisplayName = "An earlier file of departures gives its count and its reason")]
-    public void Departures()
+    [Theory(DisplayName = "An earlier file of departures gives its count and its reason")]
+    [InlineData(Release.Seventh)]
+    [InlineData(Release.Ninth)]
+    public void Departures(string release)
     {
-        using var file = new DeparturesFile(Release.PathOf(Release.Seventh, "departures"), NoLogger.Instance, TimeProvider.System);
+        using var file = new DeparturesFile(Release.PathOf(release, "departures"), NoLogger.Instance, TimeProvider.System);
 
-        Assert.Equal(Release.Lines(Release.Seventh, "departures"), new[] { $"{file.Current.Count}", file.Current.Reason });
+        Assert.Equal(Release.Lines(release, "departures"), new[] { $"{file.Current.Count}", file.Current.Reason });
     }
 }

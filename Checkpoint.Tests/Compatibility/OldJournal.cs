@@ -62,6 +62,10 @@ internal sealed class OldJournal : IDisposable
         return [.. rows.OrderBy(row => row.Id, StringComparer.Ordinal).ThenBy(row => row.Sequence)];
     }
 
+    /// <returns>The oldest first.</returns>
+    public async Task<List<View>> ViewsAsync() =>
+        [.. (await RowsAsync()).Where(row => row.Serializer == HostSerializer.Id).Select(row => (View)row.Decode())];
+
     public void Dispose()
     {
         _hosts?.Dispose();

@@ -35,6 +35,8 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
     [InlineData(Release.Sixth, "sqlite")]
     [InlineData(Release.Seventh, "sqlite")]
     [InlineData(Release.Eighth, "sqlite")]
+    [InlineData(Release.Ninth, "sqlite")]
+    [InlineData(Release.Ninth, "postgresql")]
     public async Task Rows(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);
@@ -48,24 +50,34 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
         Assert.Equal(Release.Documents(release, $"{kind}-shown.jsonl").Select(Shown).Order(), linked.Select(Replayed).Order());
     }
 
-    [Theory(DisplayName = "A host starts on the journal, continues its views, reports each checkpoint as lost, and creates each name again")]
+    /// <summary>Its events also give a checkpoint that the restart had lost, and that nobody has opened since.</summary>
+    [Fact(DisplayName = "Every row of a journal that two releases wrote decodes to what the later one read")]
+    public async Task Rows_of_two_releases()
+    {
+        using var journal = await OldJournal.LoadAsync(Release.SixthRaisedByNinth, _directory, movesHosts: false);
+
+        OldJournal.AssertRead(Release.SixthRaisedByNinth, "sqlite", await journal.RowsAsync());
+    }
+
+    [Theory(DisplayName = "A host starts on the journal, goes on at protocol 10, reports each checkpoint as lost, and creates each again")]
     [MemberData(nameof(Journals))]
     public async Task Start(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind));
         var names = Release.Documents(release, $"{kind}-shown.jsonl").Select(shown => shown.GetProperty("safCkpt").GetString()!).ToList();
-        var views = await ViewsAsync(journal);
+        var views = await ViewRowsAsync(journal);
         string[] settings = PostgreSql(kind) is { } connection
             ? ["checkpoint.journal.kind=postgresql", "checkpoint.journal.file=", $"checkpoint.journal.connection-string={connection}"]
             : [];
 
-        await using var host = new FileHost(Release.First, 1, _directory, HostCluster.FreePorts(1), settings);
+        await using var host = new FileHost(FileHost.TodaysFiles, 1, _directory, HostCluster.FreePorts(1), settings);
         await host.ReadyAsync();
 
         await host.LogsAsync($"Lost {names.Count} checkpoints");
-        var continued = await ViewsAsync(journal);
+        var continued = await ViewRowsAsync(journal);
         Assert.Equal(views, continued.Take(views.Count));
         Assert.True(continued.Count > views.Count, "no view was added");
+        Assert.All((await journal.ViewsAsync()).Skip(views.Count), view => Assert.Equal(10, view.Protocol));
         foreach (var name in names.Concat(["safCkpt=unlinked", "safCkpt=ends", "safCkpt=gone"]))
             Assert.Contains("checkpoint created", (await host.RunAsync("put", name, "s", "--text", "new")).Out, StringComparison.Ordinal);
         Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal);
@@ -77,7 +89,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
         using var journal = await OldJournal.LoadAsync(Release.Second, _directory, null);
         var export = Path.Combine(_directory, "content.export");
         await File.WriteAllBytesAsync(export, Release.Bytes(Release.Second, "export.base64"));
-        await using var host = new FileHost(Release.First, 1, _directory, HostCluster.FreePorts(1));
+        await using var host = new FileHost(FileHost.TodaysFiles, 1, _directory, HostCluster.FreePorts(1));
         await host.ReadyAsync();
 
         await host.RunAsync("import", export, "--retention", "1h");
@@ -91,7 +103,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
         Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal);
     }
 
-    private static async Task<List<string>> ViewsAsync(OldJournal journal) =>
+    private static async Task<List<string>> ViewRowsAsync(OldJournal journal) =>
         [.. (await journal.RowsAsync()).Where(row => row.Serializer == HostSerializer.Id).Select(row => Convert.ToHexString(row.Message))];
 
     /// <summary>A journal has the limits of the creation, because raised ones are part of the content.</summary>

@@ -1,5 +1,3 @@
-using System.Formats.Tar;
-using System.IO.Compression;
 using System.Text.Json;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Cluster;
@@ -8,7 +6,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// The folder of a mirror of the eighth release. It followed the hosts of <see cref="OldStoreSpecs"/>, and has kept an export of the two
+/// The folders of mirrors of earlier releases. Each followed the hosts of <see cref="OldStoreSpecs"/>, and has kept an export of the two
 /// checkpoints that they deleted while it was stopped.
 /// </summary>
 [Trait("Category", "Long")]
@@ -22,10 +20,12 @@ public sealed class OldMirrorSpecs : IAsyncLifetime
 
     public Task DisposeAsync() => _site.DisposeAsync().AsTask();
 
-    [Fact(DisplayName = "A mirror without hosts starts on an earlier folder, and gives its round, its content and its kept export")]
-    public async Task Folder()
+    [Theory(DisplayName = "A mirror without hosts starts on an earlier folder, and gives its round, its content and its kept export")]
+    [InlineData(Release.Eighth)]
+    [InlineData(Release.Ninth)]
+    public async Task Folder(string release)
     {
-        await StartMirrorAsync();
+        await StartMirrorAsync(release);
         var export = Path.Combine(_site.Directory, "copy.export");
 
         var status = JsonOf(await CliRun.OfAsync("mirror", "status", "--json", "--data", _site.MirrorSocket));
@@ -39,43 +39,22 @@ public sealed class OldMirrorSpecs : IAsyncLifetime
         await AtHostAsync("import", export);
         await AtHostAsync("import", kept);
         Assert.Equal("gone", (await AtHostAsync("get", "safCkpt=unlinked", "s")).Out);
-        await AssertSameSectionsAsync("redis", "redis-cache", "sync-redis", "safCkpt=sync", OldRaisedLimits.Name);
+        await AssertSameSectionsAsync(release, "redis", "redis-cache", "sync-redis", "safCkpt=sync", OldRaisedLimits.Name);
         await OldRaisedLimits.AssertKeptAsync(_site.SocketPath(0));
-    }
-
-    [Fact(DisplayName = "An earlier release's mirror.conf is accepted without a warning")]
-    public async Task Packaged_file()
-    {
-        using var authority = new TestAuthority(_site.Directory, "authority");
-        var text = await File.ReadAllTextAsync(Release.PathOf(Release.Eighth, "packaged/mirror.conf"));
-        var file = Path.Combine(_site.Directory, "own.conf");
-        await File.WriteAllTextAsync(file, text
-            .Replace("/etc/checkpoint-mirror/mirror.pem", authority.Issue("mirror"))
-            .Replace("/etc/checkpoint-mirror/mirror.key", "")
-            .Replace("/etc/checkpoint-mirror/authority.pem", authority.PemFile));
-        var program = HostUnderTest.Program(Path.Combine(_site.Directory, "checkpointd"));
-
-        var run = await CliRun.OfAsync("config", "check", file, "--json", "--host-program", program);
-
-        Assert.True(run.ExitCode == 0, run.Out + run.Error);
-        Assert.Empty(JsonOf(run).GetProperty("warnings").EnumerateArray());
     }
 
     private static JsonElement JsonOf(CliRun run) => JsonSerializer.Deserialize<JsonElement>(run.Out);
 
-    private async Task StartMirrorAsync()
+    private async Task StartMirrorAsync(string release)
     {
-        Directory.CreateDirectory(DataDirectory);
-        var packed = Release.Bytes(Release.Eighth, "mirror.tar.gz.base64");
-        await using (var folder = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress))
-            await TarFile.ExtractToDirectoryAsync(folder, DataDirectory, overwriteFiles: false);
+        await Release.UnpackAsync(release, "mirror.tar.gz.base64", DataDirectory);
         _site.StartMirror("checkpoint.node-name=mirror");
         await Eventually.TrueAsync("the mirror has its socket", () => Task.FromResult(File.Exists(_site.MirrorSocket)), FileHost.Patience);
     }
 
-    private async Task AssertSameSectionsAsync(params string[] names)
+    private async Task AssertSameSectionsAsync(string release, params string[] names)
     {
-        var dumps = Release.Documents(Release.Eighth, "sqlite-dumped.jsonl").ToDictionary(dump => dump.GetProperty("safCkpt").GetString()!);
+        var dumps = Release.Documents(release, "sqlite-dumped.jsonl").ToDictionary(dump => dump.GetProperty("safCkpt").GetString()!);
         foreach (var name in names)
             Assert.Equal(OldExportTests.Sections(dumps[name]), OldExportTests.Sections(JsonOf(await AtHostAsync("dump", name, "--json"))));
     }

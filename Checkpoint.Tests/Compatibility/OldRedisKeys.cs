@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Checkpoint.Trials.Redis;
 
@@ -28,17 +29,32 @@ internal static class OldRedisKeys
         using var writer = await RespClient.ConnectAsync(port, "default", "the-default-password");
         Assert.Equal(":1", $"{await writer.CallAsync("HSET", "large-hash", "added", "today")}");
         Assert.Equal(":42", $"{await writer.CallAsync("INCR", "counter")}");
+        await AssertFencingRisesAsync(writer);
         if (release != Release.Fourth)
             await AssertCollectionsGrowAsync(writer);
-        if (release is Release.Sixth or Release.Seventh or Release.Eighth)
+        if (release is not (Release.Fourth or Release.Fifth))
             await AssertStreamsGrowAsync(writer);
-        if (release == Release.Eighth)
+        if (release is Release.Eighth or Release.Ninth)
         {
             await AssertGroupsGoOnAsync(writer);
             await AssertCountsGrowAsync(writer);
             await AssertGrowsAsync(writer, ["HSET", "compacted-hash", .. Pairs], ["HVALS", "compacted-hash"]);
             await AssertGrowsAsync(writer, ["ZADD", "trimmed-zset", .. Pairs], ["ZRANGE", "trimmed-zset", "0", "-1"]);
         }
+    }
+
+    /// <summary>The recorded replies have shown that "lock" still has the number that the old host gave it.</summary>
+    private static async Task AssertFencingRisesAsync(RespClient writer)
+    {
+        var before = await FencingAsync();
+
+        await writer.CallAsync("DEL", "lock");
+        await writer.CallAsync("SET", "lock", "owner", "NX", "EX", "3600");
+
+        Assert.InRange(await FencingAsync(), before + 1, long.MaxValue);
+
+        async Task<long> FencingAsync() =>
+            long.Parse((await writer.CallAsync("CHECKPOINT.FENCE", "lock", "owner")).Text, CultureInfo.InvariantCulture);
     }
 
     /// <summary>The group has been given the first four entries, and has acknowledged one of them.</summary>

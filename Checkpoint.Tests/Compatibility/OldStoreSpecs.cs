@@ -1,10 +1,5 @@
-using System.Formats.Tar;
-using System.IO.Compression;
-using System.Text.Json;
-using Checkpoint.Client;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Journal;
-using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Journal;
 using Checkpoint.Tests.Processes;
@@ -12,98 +7,107 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// Today's hosts restore what hosts of earlier releases left in their stores and in each kind of journal. Those with SQLite and etcd were
-/// killed, and the others were stopped. <c>*-shown.jsonl</c> and <c>*-dumped.jsonl</c> are what <c>show</c> and <c>dump</c> said before.
+/// Today's hosts restore what hosts of earlier releases left in their stores and in each kind of journal, and go on at protocol 10.
+/// The third release was stopped with PostgreSQL and the ConfigMap, and all other hosts were killed.
 /// The fourth release ran at protocol 5 with Redis keys. With SQLite, node2 was killed before it had freed a deleted checkpoint's rows.
 /// The fifth ran at protocol 6, with flat collections, and paged ones that it had changed in place. The sixth ran at protocol 7,
 /// and also had streams, with deleted and trimmed entries. The seventh ran at protocol 8, with change rows and a tree of version 2.
 /// The eighth ran at protocol 9, with raised limits, trees of version 3, consumer groups, HyperLogLogs and the report of a mirror.
+/// The ninth ran at protocol 10 with the same, and its mirror reported a kept export. On the data of the sixth, it has left stores with
+/// both slices and change rows.
 /// </summary>
 [Collection(nameof(DeadHosts))]
 [Trait("Category", "Long")]
 public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     : IClassFixture<PostgreSqlServer>, IClassFixture<TestEtcd>, IDisposable
 {
-    private static readonly string[] Attributes =
-        [.. OldExportTests.Attributes, "incarnation", "CreationTimestamp", "NumSections", "level"];
-
     private readonly string _directory = Directory.CreateTempSubdirectory("ckpt-").FullName;
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
-    [Fact(DisplayName = "Two stores and their SQLite journal give every saved checkpoint, attribute, section and byte")]
-    public async Task With_SQLite()
-    {
-        using var journal = await OldJournal.LoadAsync(Release.Third, _directory);
-
-        await AssertRestoresAsync(Release.Third, "sqlite");
-    }
-
-    [Fact(DisplayName = "Stores of format 1 and 2 and their SQLite journal of protocol 5 give every checkpoint, Redis key and user")]
-    public async Task Fourth_with_SQLite()
-    {
-        using var journal = await OldJournal.LoadAsync(Release.Fourth, _directory);
-
-        await AssertRestoresAsync(Release.Fourth, "sqlite");
-    }
-
-    [Theory(DisplayName = "Stores and their SQLite journal of protocol 6 to 9 give every checkpoint, collection, limit and password")]
+    [Theory(DisplayName = "Two stores and their SQLite journal give every checkpoint, section, Redis key, limit and password")]
+    [InlineData(Release.Third)]
+    [InlineData(Release.Fourth)]
     [InlineData(Release.Fifth)]
     [InlineData(Release.Sixth)]
     [InlineData(Release.Seventh)]
     [InlineData(Release.Eighth)]
-    public async Task Collections_with_SQLite(string release)
+    [InlineData(Release.Ninth)]
+    [InlineData(Release.SixthRaisedByNinth)]
+    public async Task With_SQLite(string release)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory);
 
         await AssertRestoresAsync(release, "sqlite");
     }
 
-    [Fact(DisplayName = "An export file of format 1 gives every Redis key with its type, expiration and fencing number")]
-    public async Task Fourth_export()
+    [Theory(DisplayName = "An export file gives every Redis key with its type, expiration and fencing number")]
+    [InlineData(Release.Fourth)]
+    [InlineData(Release.Fifth)]
+    [InlineData(Release.Sixth)]
+    [InlineData(Release.Seventh)]
+    [InlineData(Release.Eighth)]
+    public async Task Redis_export(string release)
     {
         var export = Path.Combine(_directory, "content.export");
-        await File.WriteAllBytesAsync(export, Release.Bytes(Release.Fourth, "export.base64"));
+        await File.WriteAllBytesAsync(export, Release.Bytes(release, "export.base64"));
         var ports = HostCluster.FreePorts(2);
-        await using var host = new FileHost(Release.Fourth, 1, _directory, ports[..1], OldRedisKeys.SettingsFor(Release.Fourth, ports[1]));
+        await using var host = new FileHost(FileHost.TodaysFiles, 1, _directory, ports[..1], OldRedisKeys.SettingsFor(release, ports[1]));
         await host.ReadyAsync();
 
         await host.RunAsync("import", export);
 
-        await OldRedisKeys.AssertKeptAsync(Release.Fourth, "sqlite", ports[1]);
+        await OldRedisKeys.AssertKeptAsync(release, "sqlite", ports[1]);
+        if (release == Release.Eighth)
+            await OldRaisedLimits.AssertKeptAsync(host.Options.SocketPath);
     }
 
-    [Fact(DisplayName = "A store and its PostgreSQL journal give every saved checkpoint, attribute, section and byte")]
-    public async Task With_PostgreSQL()
+    [Theory(DisplayName = "A store and its PostgreSQL journal give every saved checkpoint, attribute, section and byte")]
+    [InlineData(Release.Third)]
+    [InlineData(Release.Ninth)]
+    public async Task With_PostgreSQL(string release)
     {
-        using var journal = await OldJournal.LoadAsync(Release.Third, _directory, postgreSql.ConnectionString);
+        using var journal = await OldJournal.LoadAsync(release, _directory, postgreSql.ConnectionString);
 
         await AssertRestoresAsync(
-            Release.Third, "postgresql", "checkpoint.journal.kind=postgresql", "checkpoint.journal.file=",
+            release, "postgresql", "checkpoint.journal.kind=postgresql", "checkpoint.journal.file=",
             $"checkpoint.journal.connection-string={postgreSql.ConnectionString}");
     }
 
-    [Fact(DisplayName = "A store and its values in etcd give every saved checkpoint, attribute, section and byte")]
-    public Task With_etcd() => AssertRestoresFromEtcdAsync(Release.Third);
+    [Theory(DisplayName = "A store and its values in etcd give every saved checkpoint, attribute, section and byte")]
+    [InlineData(Release.Third, "/checkpoint/")]
+    [InlineData(Release.Fourth, "/fourth/")]
+    [InlineData(Release.Ninth, "/ninth/")]
+    public async Task With_etcd(string release, string prefix)
+    {
+        using var dead = new DeadHosts();
+        var options = HostConfiguration.Load(Path.Combine(FileHost.TodaysFiles, "node1.conf"), [.. etcd.Settings], process: null).Options;
+        using var registers = new EtcdRegisters(options.Journal.Etcd! with { Prefix = "" }, TimeProvider.System);
+        foreach (var (key, value) in Values(release, "etcd", DeadHosts.Move))
+            await Eventually.TrueAsync($"etcd has taken {key}", () => TryPutAsync(registers, key, value), FileHost.Patience);
 
-    [Fact(DisplayName = "A store and its values of protocol 5 in etcd give every checkpoint, Redis key and user")]
-    public Task Fourth_with_etcd() => AssertRestoresFromEtcdAsync(Release.Fourth, "checkpoint.journal.etcd.prefix=/fourth/");
+        await AssertRestoresAsync(release, "etcd", [.. etcd.Settings, $"checkpoint.journal.etcd.prefix={prefix}"]);
+    }
 
-    [Fact(DisplayName = "A store and its ConfigMap give every saved checkpoint, attribute, section and byte")]
-    public async Task With_Kubernetes()
+    [Theory(DisplayName = "A store and its ConfigMap give every saved checkpoint, attribute, section and byte")]
+    [InlineData(Release.Third)]
+    [InlineData(Release.Ninth)]
+    public async Task With_Kubernetes(string release)
     {
         using var dead = new DeadHosts();
         using var server = new FakeApiServer();
-        foreach (var (key, value) in Values(Release.Third, "kubernetes", DeadHosts.Move))
+        foreach (var (key, value) in Values(release, "kubernetes", DeadHosts.Move))
             server.Put(key, value);
 
-        await AssertRestoresAsync(Release.Third, "kubernetes", [.. server.Settings]);
+        await AssertRestoresAsync(release, "kubernetes", [.. server.Settings]);
     }
 
     [Theory(DisplayName = "Every value in etcd and in a ConfigMap decodes to its last byte, to what its own release read")]
     [InlineData(Release.Third, "etcd")]
     [InlineData(Release.Third, "kubernetes")]
     [InlineData(Release.Fourth, "etcd")]
+    [InlineData(Release.Ninth, "etcd")]
+    [InlineData(Release.Ninth, "kubernetes")]
     public void Rows(string release, string kind) => OldJournal.AssertRead(release, kind, Values(release, kind, hex => hex).SelectMany(
         pair => RegisterRows.Decode(pair.Key, pair.Value).Rows,
         (pair, row) => new OldJournal.Row(pair.Key, row.Sequence, IsDeleted: false, row.Serializer, row.Manifest, row.Message.ToArray())));
@@ -127,98 +131,58 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         }
     }
 
-    private static async Task AssertWholeAsync(string release, string kind, FileHost host)
+    /// <summary>Fencing numbers are derived from positions.</summary>
+    private static async Task AssertPositionRisesAsync(OldContent content)
     {
-        var dumps = Release.Documents(release, $"{kind}-dumped.jsonl")
-            .ToDictionary(dump => dump.GetProperty("safCkpt").GetString()!);
-        var saved = Release.Documents(release, $"{kind}-shown.jsonl")
-            .Where(shown => shown.GetProperty("level").GetString() != "memory");
+        var recorded = Release.Documents(content.From, $"{content.Kind}-shown.jsonl");
+        var before = recorded.Single(shown => shown.GetProperty("safCkpt").ValueEquals("safCkpt=sync")).GetProperty("position").GetInt64();
 
-        // A restored collocated checkpoint has no active replica, and cannot be read without one.
-        await using var client = await CheckpointClient.ConnectAsync(
-            new() { Transport = ClientTransport.Socket, SocketPath = host.Options.SocketPath });
-        await using var collocated = await client.OpenAsync("safCkpt=collocated");
-        await collocated.SetActiveReplicaAsync();
+        await content.JsonAsync("put", "safCkpt=sync", "text", "--text", "new");
 
-        foreach (var shown in saved)
-        {
-            var name = shown.GetProperty("safCkpt").GetString()!;
-            Assert.Equal(OldExportTests.Sections(dumps[name]), OldExportTests.Sections(await JsonAsync("dump", name)));
-            Assert.Equal(OldExportTests.Values(shown, Attributes), OldExportTests.Values(await JsonAsync("show", name), Attributes));
-        }
-
-        foreach (var gone in new[] { "cache", "safCkpt=unlinked", "safCkpt=ends" })
-        {
-            var run = await CliRun.OfAsync("dump", gone, "--socket", host.Options.SocketPath);
-            Assert.Contains("SA_AIS_ERR_NOT_EXIST", run.Error, StringComparison.Ordinal);
-        }
-
-        await host.RunAsync("put", "safCkpt=sync", "text", "--text", "new");
-
-        async Task<JsonElement> JsonAsync(string command, string name) =>
-            JsonSerializer.Deserialize<JsonElement>((await host.RunAsync(command, name, "--json")).Out);
+        var after = await content.JsonAsync("show", "safCkpt=sync");
+        Assert.InRange(after.GetProperty("position").GetInt64(), before + 1, long.MaxValue);
     }
 
-    private static Task AssertMirrorIsReportedAsync(FileHost host) => Eventually.TrueAsync("status has the mirror's report", async () =>
+    private static async Task AssertMirrorIsReportedAsync(OldContent content)
     {
-        var status = JsonSerializer.Deserialize<JsonElement>((await host.RunAsync("status", "--json")).Out);
-        var reports = status.GetProperty("mirrors").EnumerateArray();
-        return reports.Select(report => OldExportTests.Values(report, ["name", "state", "sender", "hasCopy"]))
-            .SequenceEqual(["mirror disconnected node2 True"]);
-    }, FileHost.Patience);
+        await Eventually.TrueAsync("status has the mirror's report", async () =>
+        {
+            var reports = (await content.JsonAsync("status")).GetProperty("mirrors").EnumerateArray();
+            return reports.Select(report => OldExportTests.Values(report, ["name", "state", "sender", "hasCopy"]))
+                .SequenceEqual(["mirror disconnected node2 True"]);
+        }, FileHost.Patience);
 
-    private async Task AssertRefusesMemberRelayAsync(int port)
-    {
-        await using var relay = CliProcess.StartBuilt(
-            "relay", $"127.0.0.1:{port}", "--member", "--listen", $"{_directory}/relay.sock", "--secret-file", $"{_directory}/secret",
-            "--host-program", HostUnderTest.Assembly()[..^".dll".Length]);
-
-        var line = await relay.Out.ReadLineAsync().WaitAsync(FileHost.Patience);
-
-        Assert.Contains("member relays need host protocol 6, and the cluster uses 5", line, StringComparison.Ordinal);
-    }
-
-    private async Task AssertRestoresFromEtcdAsync(string release, params string[] settings)
-    {
-        using var dead = new DeadHosts();
-        var options = HostConfiguration.Load(Release.PathOf(release, "hocon/node1.conf"), [.. etcd.Settings], process: null).Options;
-        using var registers = new EtcdRegisters(options.Journal.Etcd! with { Prefix = "" }, TimeProvider.System);
-        foreach (var (key, value) in Values(release, "etcd", DeadHosts.Move))
-            await Eventually.TrueAsync($"etcd has taken {key}", () => TryPutAsync(registers, key, value), FileHost.Patience);
-
-        await AssertRestoresAsync(release, "etcd", [.. etcd.Settings, .. settings]);
+        var alarms = (await content.JsonAsync("status")).GetProperty("alarms").EnumerateArray();
+        Assert.Equal(content.From == Release.Ninth, alarms.Any(alarm => alarm.GetProperty("kind").ValueEquals("mirror-kept")));
     }
 
     private async Task AssertRestoresAsync(string release, string kind, params string[] settings)
     {
-        var packed = Release.Bytes(release, $"{kind}-stores.tar.gz.base64");
-        await using (var stores = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress))
-            await TarFile.ExtractToDirectoryAsync(stores, _directory, overwriteFiles: false);
+        await Release.UnpackAsync(release, $"{kind}-stores.tar.gz.base64", _directory);
         var count = Directory.GetDirectories(_directory, "node*").Length;
         var free = HostCluster.FreePorts(count + 1);
         var (ports, redisPort) = (free[..count], free[count]);
-        var redis = release == Release.Third ? [] : OldRedisKeys.SettingsFor(release, redisPort);
+        var hasRedis = Release.Has(release, $"{kind}-redis.jsonl");
+        var redis = hasRedis ? OldRedisKeys.SettingsFor(release, redisPort) : [];
         List<FileHost> hosts = [.. Enumerable.Range(1, count).Select(node => new FileHost(
-            release, node, _directory, ports, ["checkpoint.store.level=background", .. settings, .. node == count ? redis : []]))];
+            FileHost.TodaysFiles, node, _directory, ports, [OldContent.StoreSetting, .. settings, .. node == count ? redis : []]))];
         try
         {
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));
-            await AssertWholeAsync(release, kind, hosts[0]);
-            if (release != Release.Third)
+            var content = new OldContent(release, kind, hosts[0].Options.SocketPath);
+            await content.AssertWholeAsync();
+            Assert.Equal(10, await content.ProtocolAsync());
+            await AssertPositionRisesAsync(content);
+            if (hasRedis)
             {
                 await OldRedisKeys.AssertKeptAsync(release, kind, redisPort);
                 Assert.All(hosts, host => Assert.Matches("Read [1-9][0-9]* checkpoints with [0-9]+ sections from the store", host.Log));
-                var protocol = release switch { Release.Fourth => 5, Release.Fifth => 6, Release.Sixth => 7, Release.Seventh => 8, _ => 9 };
-                var status = JsonSerializer.Deserialize<JsonElement>((await hosts[0].RunAsync("status", "--json")).Out);
-                Assert.Equal(protocol, status.GetProperty("protocol").GetInt32());
             }
 
-            if (release == Release.Fourth)
-                await AssertRefusesMemberRelayAsync(ports[0]);
-            if (release == Release.Eighth)
+            if (hasRedis && release is Release.Eighth or Release.Ninth)
             {
-                await OldRaisedLimits.AssertKeptAsync(hosts[0].Options.SocketPath);
-                await AssertMirrorIsReportedAsync(hosts[0]);
+                await OldRaisedLimits.AssertKeptAsync(content.Socket);
+                await AssertMirrorIsReportedAsync(content);
             }
 
             Assert.All(hosts, host => Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal));

@@ -1,57 +1,26 @@
-using System.Net;
-using System.Net.Sockets;
-using Checkpoint.Tests.Cli;
-using Checkpoint.Tests.Cluster;
-
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>Replays what scripts and monitoring did with earlier releases, against a cluster that is configured by the first release's files.</summary>
+/// <summary>
+/// Replays what scripts and monitoring did with the last release. The cluster first imports that release's export file, because some
+/// commands and metrics need Redis collections and users that have logged in.
+/// </summary>
 [Trait("Category", "Long")]
-public sealed class ProgramSpecs(OldFileCluster.OfFirstRelease cluster) : IClassFixture<OldFileCluster.OfFirstRelease>
+public sealed class ProgramSpecs(LastReleaseCluster cluster) : IClassFixture<LastReleaseCluster>
 {
-    private FileHost First => cluster.Hosts[0];
-
-    [Theory(DisplayName = "Each command of an earlier release gives the same exit code, bytes and JSON fields")]
-    [InlineData(Release.First)]
-    [InlineData(Release.Second)]
-    public Task Commands(string release) => new RecordedPrograms(cluster, release).AssertCommandsAsync();
-
-    [Fact(DisplayName = "Each HTTP route of an earlier release gives the same status and JSON fields")]
-    public Task Routes() => new RecordedPrograms(cluster, Release.Second).AssertRoutesAsync();
-
-    [Fact(DisplayName = "Each metric of an earlier release has the same name, type and labels")]
-    public Task Metrics() => new RecordedPrograms(cluster, Release.Second).AssertMetricsAsync();
-
-    [Fact(DisplayName = "Hosts without secret-file make one secret, and their logs name it and the obsolete keys")]
-    public async Task Secret_and_warnings()
+    [Fact(DisplayName = "Each HTTP route, metric and command of the last release gives the same status, names, bytes and JSON fields")]
+    public async Task Same_answers()
     {
-        var secret = Path.Combine(cluster.Directory, "journal.db.secret");
+        var export = Path.Combine(cluster.Directory, "content.export");
+        await File.WriteAllBytesAsync(export, Release.Bytes(Release.Last, "export.base64"));
+        var recorded = new RecordedPrograms(cluster);
 
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead, File.GetUnixFileMode(secret));
-        await First.LogsAsync($"checkpoint.secret-file is not set, so the secret is in {secret}");
-        await First.LogsAsync("akka.cluster.sharding.* is ignored");
-    }
+        await cluster.Hosts[0].RunAsync("import", export);
 
-    [Fact(DisplayName = "A client or host of the first release that connects is refused with the reason, and the cluster goes on")]
-    public async Task Old_peer_connects()
-    {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(IPAddress.Loopback, cluster.Ports[0]);
-        await socket.SendAsync(ReplayedHost.Frame("association"));
-
-        await First.LogsAsync("gives no proof of the secret. It is a .NET client without SecretFile, or a client or host of a release without secrets");
-        await First.RunAsync("put", "safCkpt=page", "text", "--text", "hello");
-    }
-
-    [Fact(DisplayName = "bench needs no secret beside a host, as in the first release")]
-    public async Task Bench_without_secret()
-    {
-        using var stop = new CancellationTokenSource();
-        var bench = CliRun.OfAsync(["bench", "--quick", "--timeout", "30s", "--socket", First.Options.SocketPath], "", stop.Token);
-
-        await Eventually.TrueAsync("bench has made a checkpoint, or has ended", async () => bench.IsCompleted || (await First.RunAsync("list")).Out.Contains("bench-"), FileHost.Patience);
-        await stop.CancelAsync();
-
-        Assert.True((await bench).ExitCode == Checkpoint.Cli.ExitCode.Interrupted, (await bench).Error);
+        await OldRedisKeys.AssertKeptAsync(Release.Last, "sqlite", cluster.RedisPort);
+        await OldRaisedLimits.AssertKeptAsync(cluster.Hosts[0].Options.SocketPath);
+        await recorded.AssertRoutesAsync();
+        await recorded.WaitForMetricAsync("checkpoint_redis_database_fill_ratio"); // A host computes it once per second.
+        await recorded.AssertMetricsAsync();
+        await recorded.AssertCommandsAsync();
     }
 }

@@ -10,8 +10,8 @@ using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>Replays what scripts and monitoring did with an earlier release. Its commands may end with the drain of a host.</summary>
-internal sealed partial class RecordedPrograms(OldFileCluster cluster, string release)
+/// <summary>Replays what scripts and monitoring did with the last release. Its commands end with the drain of a host.</summary>
+internal sealed partial class RecordedPrograms(LastReleaseCluster cluster)
 {
     private FileHost First => cluster.Hosts[0];
 
@@ -21,13 +21,13 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
 
     public async Task AssertCommandsAsync()
     {
-        var directory = Directory.CreateDirectory(Path.Combine(cluster.Directory, release)).FullName;
+        var directory = Directory.CreateDirectory(Path.Combine(cluster.Directory, "files")).FullName;
         var program = HostUnderTest.Program(Path.Combine(directory, "checkpointd"));
         await File.WriteAllBytesAsync(Path.Combine(directory, "input"), [0x7d, 0, 1, 0xfe]);
         await File.WriteAllBytesAsync(Path.Combine(directory, "large"), new byte[5000]);
 
         List<string> faults = [];
-        foreach (var recorded in RecordedStep.Read(release, "commands.txt"))
+        foreach (var recorded in RecordedStep.Read(Release.Last, "commands.txt"))
         {
             var line = recorded.Line.Replace("{dir}", directory).Replace("{host}", program).Replace("{redis}", Redis);
             var step = recorded with { Line = line };
@@ -59,7 +59,7 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
         await Eventually.TrueAsync("/cluster names a page", async () =>
             (await http.GetStringAsync(new Uri($"http://{Page}/cluster"))).Split("\"page\":\"http").Length > 1);
 
-        foreach (var step in RecordedStep.Read(release, "http.txt"))
+        foreach (var step in RecordedStep.Read(Release.Last, "http.txt"))
         {
             var route = step.Words[1].Replace("{proof}", proof).Replace("{checkpoint}", checkpoint);
             using var answer = await http.GetAsync(new Uri($"http://{Page}{route}"));
@@ -77,7 +77,7 @@ internal sealed partial class RecordedPrograms(OldFileCluster cluster, string re
         var withMissingHost = PrometheusText.Of(HostMetrics.All, HostMetricsTests.Reading());
 
         var lines = (live + withMissingHost).Split('\n');
-        Release.AssertKept(release, "metrics.txt", lines.Select(line => line.StartsWith('#') ? line : Values().Replace(line, "")));
+        Release.AssertKept(Release.Last, "metrics.txt", lines.Select(line => line.StartsWith('#') ? line : Values().Replace(line, "")));
     }
 
     private async Task<string> ReadMetricsAsync()

@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// A command or HTTP request, and what an earlier release answered. Today's answer must have all of these facts, and may have more.
+/// A command or HTTP request, and what the last release answered. Today's answer must have all of these facts, and may have more.
 /// <code>
 ///   $ dump NAME one --json            what was run
 ///   exit 0                            the exit code or HTTP status

@@ -1,9 +1,14 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using System.Text.Json;
 using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Compatibility;
 
-/// <summary>The fixtures of earlier releases. They come from real builds and sources of those releases: never edit one to make a test pass.</summary>
+/// <summary>
+/// The fixtures: the stored data of every release, and the interface of the last one. They come from real builds and sources of those
+/// releases, so never edit one to make a test pass.
+/// </summary>
 internal static class Release
 {
     public const string First = "fba2b72";
@@ -14,14 +19,20 @@ internal static class Release
     public const string Sixth = "200460c6";
     public const string Seventh = "57462770";
     public const string Eighth = "db3f2ad0";
+    public const string Ninth = "8bb1e7a2";
 
-    public static TheoryData<string> All => [First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth];
+    /// <summary>Hosts of the ninth release on the data of the sixth. They raised its protocol from 7 to 10 between two writes.</summary>
+    public const string SixthRaisedByNinth = $"{Ninth}/raised";
 
-    public static TheoryData<string> SinceSecond => [Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth];
+    /// <summary>The only release whose programs and files must keep working.</summary>
+    public const string Last = Ninth;
 
-    public static TheoryData<string> SinceThird => [Third, Fourth, Fifth, Sixth, Seventh, Eighth];
+    public static TheoryData<string> All => [First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth, Ninth];
 
-    public static string PathOf(string release, string file) => Repository.PathOf($"Checkpoint.Tests/Compatibility/testdata/{release}/{file}");
+    public static string PathOf(string release, string file) =>
+        Repository.PathOf($"Checkpoint.Tests/Compatibility/testdata/{release}/{file}");
+
+    public static bool Has(string release, string file) => File.Exists(PathOf(release, file));
 
     public static string[] Lines(string release, string file) =>
         File.ReadAllLines(PathOf(release, file)) is { Length: > 0 } lines ? lines : throw new InvalidDataException($"{release}/{file} is empty");
@@ -31,6 +42,14 @@ internal static class Release
 
     /// <summary>Of a file with one JSON document per line.</summary>
     public static JsonElement[] Documents(string release, string file) => [.. Lines(release, file).Select(line => JsonSerializer.Deserialize<JsonElement>(line))];
+
+    /// <summary>Extracts a gzipped tar file in base64.</summary>
+    public static async Task UnpackAsync(string release, string file, string directory)
+    {
+        Directory.CreateDirectory(directory);
+        await using var archive = new GZipStream(new MemoryStream(Bytes(release, file)), CompressionMode.Decompress);
+        await TarFile.ExtractToDirectoryAsync(archive, directory, overwriteFiles: false);
+    }
 
     /// <summary>Fails with the lines of the fixture that today's build lacks.</summary>
     public static void AssertKept(string release, string file, IEnumerable<string> today)

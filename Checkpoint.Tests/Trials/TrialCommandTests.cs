@@ -22,7 +22,6 @@ public sealed class TrialCommandTests
     [InlineData("relays --relays 1", "--relays needs a number from 2")]
     [InlineData("kill --rounds many", "--rounds needs a number")]
     [InlineData("faults --no-fsync", "--no-fsync needs --store")]
-    [InlineData("upgrade --from 0.4 --protocol 6", "release 0.4 speaks no protocol above 5")]
     [Trait("Category", "Long")]
     public async Task Wrong(string words, string cause)
     {

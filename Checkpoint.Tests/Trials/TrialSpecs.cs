@@ -180,6 +180,8 @@ public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 [Trait("Category", "Long")]
 public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
+    private const string Upgraded = "upgrade node3: (?s:.*)0.9 has imported(?s:.*)downgrade node3: (?s:.*)nothing lost";
+
     [Fact(DisplayName = "run.sh restarts restarts each host under load")]
     [Trait("Category", "Release")]
     public Task Restarts() => RunAsync("run.sh restarts --rounds 1", $"3 restarts: {Positive} writes, 0 errors, .* 0 faults");
@@ -193,34 +195,20 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Trait("Runs", "Alone")] // It judges how long actors wait.
     public Task Deployments() => RunAsync("run.sh deployment --shards 200 --rounds 1", "ok: 0 acknowledged changes are lost");
 
-    [NeedsFact(History, DisplayName = "run.sh leases finds no two owners after a restart of all hosts, and beside the packages of 0.7 and 0.8")]
+    [NeedsFact(History, DisplayName = "run.sh leases finds no two owners after a restart of all hosts, and beside the package of 0.9")]
     [Trait("Category", "Release")]
     public Task Leases() => RunAsync(
-        "run.sh leases --cases restart,old,previous",
-        "ok: the owner reconnects(?s:.*)ok: .* and then releases(?s:.*)ok: an owner beside 0.8 releases",
+        "run.sh leases --cases restart,previous",
+        "ok: the owner reconnects(?s:.*)ok: an owner with 0.9 takes its lease back(?s:.*)ok: an owner beside 0.9 releases",
         "--set checkpoint.replication.detection=20s");
 
-    // The machine may be noisy, so these allow any gap that a client survives. The earlier releases take no lease above 10 s.
-    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of the previous release one by one, from protocol 9, with SQLite")]
-    public Task Upgrade() => RunAsync(
-        "run.sh upgrade --gap 10000 --lease 10000",
-        "from 9 to 10(?s:.*)0.8 is refused with exit code 2(?s:.*)nothing lost",
-        hostOptions: "");
+    // The machine may be noisy, so these allow any gap that a client survives.
+    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of 0.9 one by one, and takes them back, with SQLite")]
+    public Task Upgrade() => RunAsync("run.sh upgrade --gap 10000 --lease 10000", Upgraded, hostOptions: "");
 
-    [NeedsFact(History, DisplayName = "run.sh upgrade does the same with hosts of 0.7, from protocol 8")]
+    [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same with etcd and TLS")]
     [Trait("Category", "Release")]
-    public Task Upgrade_with_raise() => RunAsync(
-        "run.sh upgrade --from 0.7 --gap 10000 --lease 10000",
-        "from 8 to 10(?s:.*)0.7 is refused with exit code 2(?s:.*)nothing lost",
-        hostOptions: "");
-
-    [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same from protocol 4, with etcd and TLS")]
-    [Trait("Category", "Release")]
-    public Task Upgrade_with_etcd() => RunAsync(
-        "run.sh upgrade --protocol 4 --etcd --gap 10000 --lease 10000",
-        "from 4 to 10(?s:.*)0.3 is refused with exit code 4(?s:.*)0.8 is refused with exit code 2"
-        + "(?s:.*)0.3 neither imports nor replaces(?s:.*)nothing lost",
-        hostOptions: "");
+    public Task Upgrade_with_etcd() => RunAsync("run.sh upgrade --etcd --gap 10000 --lease 10000", Upgraded, hostOptions: "");
 }
 
 /// <summary>The bursts take all cores, and a host must be back before its handles expire.</summary>
@@ -233,17 +221,16 @@ public sealed class CarrierTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Fact(DisplayName = "run.sh carrier finds the standby's copy right after each event, with a host on each node and with relays")]
     public Task Carrier() => RunAsync(Small, "\n18 events, 0 faults");
 
-    [NeedsFact(History, DisplayName = "run.sh carrier finds that programs with the C library of 0.8 work on after each event")]
-    public Task Old_library() => RunAsync($"{Small} --layouts relays --old-library 0.8", "\n10 events, 0 faults");
+    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with the C library of 0.9")]
+    public Task Old_library() => RunAsync($"{Small} --layouts relays --old-library", "\n10 events, 0 faults");
 
-    // Hosts of 0.8 do not give the active replica back, so these two leave the hosts of the actives alone.
-    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with a host of 0.8 on each node")]
+    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with a host of 0.9 on each node")]
     public Task Old_hosts() => RunAsync(
-        $"{Small} --layouts hosts --old-hosts 0.8 --lease 20000 --events burst,sigstop,busy,kill-standby", "\n5 events, 0 faults");
+        $"{Small} --layouts hosts --old-hosts --lease 20000 --events burst,sigstop,busy,kill-standby", "\n5 events, 0 faults");
 
-    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with hosts and relays of 0.8")]
+    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with hosts and relays of 0.9")]
     public Task Old_relays() => RunAsync(
-        $"{Small} --layouts relays --old-hosts 0.8 --lease 20000 --events sigstop,standby-relay,active-relay", "\n4 events, 0 faults");
+        $"{Small} --layouts relays --old-hosts --lease 20000 --events sigstop,standby-relay,active-relay", "\n4 events, 0 faults");
 }
 
 /// <summary>These pause or cut off a host, and wait until its lease is over or it is found silent.</summary>

@@ -1,58 +1,36 @@
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
-using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Redis;
 using Checkpoint.Tests.Stores;
 using Microsoft.Data.Sqlite;
-using CliExit = Checkpoint.Cli.ExitCode;
 using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 
 namespace Checkpoint.Tests.Upgrades;
 
-/// <summary>Real hosts of this release on a journal and a store of protocol 4.</summary>
+/// <summary>A real host of this release on a journal and a store of protocol 4.</summary>
 [Trait("Category", "Long")]
 public sealed class UpgradeSpecs
 {
     private const int Newest = HostProtocol.Version;
 
-    [Fact(DisplayName = "An upgrade needs all hosts unless it is forced, keeps the content, and locks out a release that is too old")]
+    [Fact(DisplayName = "The start raises the protocol, so an upgrade has nothing to do, and a newer protocol locks the host out")]
     public async Task Raise()
     {
-        await using var redis = new RedisCluster(2);
+        await using var redis = new RedisCluster(1);
         var cluster = redis.Hosts;
         var port = HostCluster.FreePorts(1)[0];
         cluster.Settings.Add("checkpoint.store.level=background");
         StoreFixture.Unpack("content.db", StoreSpecs.StoreOf(cluster, 0));
         StoreFixture.Unpack("journal.db", cluster.Directory);
+
         var first = await redis.StartAsync(0, $"checkpoint.http.endpoint={port}");
-        using var client = await redis.ConnectAsync();
-        Assert.Matches("^-ERR .*'checkpoint upgrade'$", await client.SayAsync("SET a 1"));
-        var second = cluster.Start(1);
-        await second.ReadyAsync();
-        await Eventually.TrueAsync("the signal", async () => (await cluster.CommandAsync(0, "status", "--expect", "2")).ExitCode == 0);
-        await AssertCanRiseAsync(cluster, port);
 
-        second.Term();
-        await first.LineAsync("the departure", line => line.EndsWith(" has left.", StringComparison.Ordinal));
-        var refused = await cluster.CommandAsync(0, "upgrade");
-        Assert.Equal(CliExit.Refused, refused.ExitCode);
-        Assert.Contains("a missing host could not return with an older release: node2", refused.Error, StringComparison.Ordinal);
-        Assert.Equal($"raised the cluster's protocol from 4 to {Newest}\n", (await cluster.CommandAsync(0, "upgrade", "--force")).Out);
-        var repeated = await cluster.CommandAsync(0, "upgrade");
-        Assert.StartsWith($"the cluster already uses protocol {Newest}", repeated.Out, StringComparison.Ordinal);
         await StoreFixture.AssertWholeAsync(cluster);
-        Assert.Equal(1, await ExportVersionAsync(cluster));
+        using var client = await redis.ConnectAsync();
         Assert.Equal("+OK", await client.SayAsync("SET a 1"));
-        Assert.Equal(2, await ExportVersionAsync(cluster));
-        Assert.Equal("$1-1", await client.SayAsync("XADD events 1-1 f v"));
-        Assert.Equal(3, await ExportVersionAsync(cluster));
-        Assert.Equal("+OK", await client.SayAsync("SET events text"));
-        Assert.Equal(2, await ExportVersionAsync(cluster));
-
-        // The head of a pipe cannot be corrected afterwards, so it has to allow for any encoding of a key.
-        var piped = await cluster.CommandAsync(0, "export", "-", "--skip-unreadable");
-        Assert.Equal(4, piped.Bytes["CKPTEXPT".Length]);
+        Assert.StartsWith($"the cluster already uses protocol {Newest}", await redis.RunAsync("upgrade"), StringComparison.Ordinal);
+        await AssertReportedAsync(cluster, port);
 
         first.Term();
         await first.ExitCodeAsync();
@@ -62,26 +40,16 @@ public sealed class UpgradeSpecs
         Assert.Contains($"the cluster uses host protocol {Newest + 1}", tooOld.Tail(), StringComparison.Ordinal);
     }
 
-    private static async Task<byte> ExportVersionAsync(HostCluster cluster)
-    {
-        var path = Path.Combine(cluster.Directory, "backup.ckpt");
-        File.Delete(path);
-        await cluster.CommandAsync(0, "export", path, "--skip-unreadable");
-        var bytes = await File.ReadAllBytesAsync(path);
-        return bytes["CKPTEXPT".Length];
-    }
-
-    private static async Task AssertCanRiseAsync(HostCluster cluster, int port)
+    private static async Task AssertReportedAsync(HostCluster cluster, int port)
     {
         using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
-        var status = await cluster.CommandAsync(0, "status");
-        Assert.Contains($"protocol 4; 'checkpoint upgrade' can raise it to {Newest}", status.Out.Split('\n'));
-        Assert.Contains($"\"protocol\":4,\"possibleProtocol\":{Newest}", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
+        var report = await http.GetStringAsync("/cluster");
+        Assert.Contains($"\"protocol\":{Newest},\"possibleProtocol\":{Newest}", report, StringComparison.Ordinal);
         HashSet<string> expected =
         [
-            "checkpoint_cluster_protocol 4",
+            $"checkpoint_cluster_protocol {Newest}",
             $"checkpoint_cluster_protocol_possible {Newest}",
-            $"checkpoint_host_release{{host=\"{cluster.AddressOf(1)}\",version=\"{ReleaseRole.Own.Version}\"}} 1",
+            $"checkpoint_host_release{{host=\"{cluster.AddressOf(0)}\",version=\"{ReleaseRole.Own.Version}\"}} 1",
         ];
         Assert.Superset(expected, (await http.GetStringAsync("/metrics")).Split('\n').ToHashSet());
     }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The Debian packages on a machine with systemd: a debootstrapped Debian 12 boots in namespaces, without a network, and the packages are installed, used,
 # upgraded, removed and purged there. The unit runs for real: ready, reload, watchdog, kill -9, stop; a C program is built with libsackpt-dev alone.
-# Then releases 0.5 to 0.8 are upgraded with an edited configuration and no standard input. Their packages are built from the history,
+# Then the last release is upgraded with an edited configuration and no standard input. Its packages are built from the history,
 # and kept in .build/revisions.
 # usage: tools/Checkpoint.Trials/packages.sh [--folder FOLDER] [--packages FOLDER] [--keep]     (some minutes; root; debootstrap and systemd-container installed)
 #   --folder FOLDER     where the Debian is made, once, and kept for the next time (.run/debian)
@@ -14,7 +14,7 @@ folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"
 . tools/Checkpoint.Trials/lib/debian.bash
 
-declare -A commits=([0.5]=6c9dda5b [0.6]=200460c6 [0.7]=57462770 [0.8]=db3f2ad0)
+release=0.9 commit=8bb1e7a2
 
 build_release() { # commit
   local output=.build/revisions/$1-packages sources
@@ -45,10 +45,8 @@ mkdir -p "$machine/srv/packages" "$machine/srv/newer"
 cp "$packages"/*.deb "$machine/srv/packages"
 cp "$newer"/*.deb "$machine/srv/newer"
 rm -rf "$newer"
-for release in "${!commits[@]}"; do
-  build_release "${commits[$release]}"
-  cp -r ".build/revisions/${commits[$release]}-packages" "$machine/srv/$release"
-done
+build_release "$commit"
+cp -r ".build/revisions/$commit-packages" "$machine/srv/$release"
 boot packages --private-network
 
 failed=0
@@ -142,21 +140,12 @@ change_to() { # folder in /srv
     checkpoint get safCkpt=calls call-7 | grep talking"
 }
 
-for release in $(printf '%s\n' "${!commits[@]}" | sort -V); do
-  echo "== from $release (${commits[$release]}), back, and forward again"
-  install_edited "$release"
-  change_to packages
-  change_to "$release"
-  change_to packages
-  check "purge removes the configuration" "$purge; [ ! -e /etc/checkpoint ]; [ ! -e /etc/logrotate.d/checkpoint-tools ]"
-done
-
-# That failure also proves that no option of this dpkg answers its questions.
-echo "== after a failed upgrade from 0.5 to 0.6"
-install_edited 0.5
-check "0.6 stops at the conffile prompt, and the host is down" "dpkg -i /srv/0.6/*.deb 2>&1 | grep 'end of file on stdin at conffile prompt'
-  ! systemctl is-active checkpointd"
+echo "== from $release ($commit), back, and forward again"
+install_edited "$release"
 change_to packages
+change_to "$release"
+change_to packages
+check "purge removes the configuration" "$purge; [ ! -e /etc/checkpoint ]; [ ! -e /etc/logrotate.d/checkpoint-tools ]"
 check "no unit has failed" "[ -z \"\$(systemctl --failed --no-legend | tee /dev/stderr)\" ]"
 
 if [ -n "$keep" ]; then

@@ -35,6 +35,9 @@ public sealed class HostCluster : IAsyncDisposable
     /// <summary>What starts every host from now on in its own place, as <c>prlimit --nofile=600</c>; empty: nothing does.</summary>
     public IReadOnlyList<string> Launcher { get; set; } = [];
 
+    /// <summary>The checkpointd of every host started from now on; null for this build.</summary>
+    public string? Program { get; set; }
+
     /// <summary>Every process that was started, ended ones included.</summary>
     public IReadOnlyList<HostUnderTest> Started => _started;
 
@@ -122,7 +125,7 @@ public sealed class HostCluster : IAsyncDisposable
 
     private HostLaunch LaunchOf(int index, params string[] settings) => new()
     {
-        Command = [.. Launcher, "dotnet", "exec", HostUnderTest.Assembly()],
+        Command = Program is null ? [.. Launcher, "dotnet", "exec", HostUnderTest.Assembly()] : [.. Launcher, Program],
         ConfigFile = Repository.PathOf("hocon/node1.conf"),
         ClusterDirectory = Directory,
         Members = _members,

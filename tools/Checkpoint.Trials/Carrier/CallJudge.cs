@@ -31,11 +31,10 @@ public sealed class CallJudge
         return faults;
     }
 
-    /// <param name="onlyWritten">Compares only the sections that the last judgment had writes for.</param>
     /// <returns>One line for each section in which the copy differs from the checkpoint, unless a lost write explains it.</returns>
-    public IReadOnlyList<string> JudgeCopy(IReadOnlyDictionary<long, long> copy, bool onlyWritten = false) =>
+    public IReadOnlyList<string> JudgeCopy(IReadOnlyDictionary<long, long> copy) =>
     [
-        .. from call in onlyWritten ? _writes.Select(writes => writes.Key) : _checkpoint.Keys.Union(copy.Keys)
+        .. from call in _checkpoint.Keys.Union(copy.Keys)
            let version = copy.GetValueOrDefault(call)
            let actual = _checkpoint.GetValueOrDefault(call)
            where version != actual && _lostVersions.GetValueOrDefault(call)?.Contains(version) != true

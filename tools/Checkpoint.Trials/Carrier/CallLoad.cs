@@ -86,16 +86,15 @@ public sealed class CallLoad : IDisposable
     }
 
     /// <summary>Waits until the standby's copy equals the checkpoints as they were just checked.</summary>
-    /// <param name="onlyWritten">Compares only the sections that were written since the check before.</param>
-    public async Task CheckCopyAsync(bool onlyWritten = false)
+    public async Task CheckCopyAsync()
     {
         var since = Stopwatch.StartNew();
-        var differences = await AwaitCopyAsync(Silence, onlyWritten);
-        Check(differences, $"the standby's copy{(onlyWritten ? " of the new writes" : "")} after {since.Elapsed.TotalSeconds:0.0} s");
+        var differences = await AwaitCopyAsync();
+        Check(differences, $"the standby's copy after {since.Elapsed.TotalSeconds:0.0} s");
     }
 
-    /// <returns>The differences that remain when the standby has had no callback for that long.</returns>
-    public async Task<IReadOnlyList<string>> AwaitCopyAsync(TimeSpan silence, bool onlyWritten = false)
+    /// <returns>The differences that remain when the standby has had no callback for <see cref="Silence"/>.</returns>
+    private async Task<IReadOnlyList<string>> AwaitCopyAsync()
     {
         IReadOnlyList<string> differences = [];
         var comparedAt = -1L;
@@ -117,9 +116,9 @@ public sealed class CallLoad : IDisposable
 
             // A dump is expensive, so there is one for each break in the callbacks.
             if (reads != comparedAt)
-                differences = await CompareCopyAsync(onlyWritten);
+                differences = await CompareCopyAsync();
             comparedAt = reads;
-            return differences.Count == 0 || idle.Elapsed > silence;
+            return differences.Count == 0 || idle.Elapsed > Silence;
         }
     }
 
@@ -161,13 +160,13 @@ public sealed class CallLoad : IDisposable
         }
     }
 
-    private async Task<IReadOnlyList<string>> CompareCopyAsync(bool onlyWritten)
+    private async Task<IReadOnlyList<string>> CompareCopyAsync()
     {
         var copies = await Standby.CopiesAsync();
         return
         [
             .. from active in Actives
-               from difference in active.Judge.JudgeCopy(copies[active.Name], onlyWritten)
+               from difference in active.Judge.JudgeCopy(copies[active.Name])
                select $"{active.Name}: {difference}",
         ];
     }

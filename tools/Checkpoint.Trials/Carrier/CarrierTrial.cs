@@ -1,3 +1,5 @@
+using Checkpoint.Trials.Upgrades;
+
 namespace Checkpoint.Trials.Carrier;
 
 /// <summary>Actives and a hot standby, each on a node of its own, through the events of ordinary days.</summary>
@@ -31,7 +33,7 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
     private int Programs => Options.Number("actives") + 1;
 
     private string? Library => Options.Has("old-library")
-        ? Path.GetFullPath("../../../Checkpoint.Native/build", Options.Text("library-build"))
+        ? EarlierRelease.Of(Options).Library
         : Options.Has("library") ? Options.Text("library") : null;
 
     protected override async Task RunScenarioAsync()
@@ -60,7 +62,7 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
     {
         var site = Site.In(layout).With("checkpoint.store.level=background");
         if (Options.Has("old-hosts"))
-            site = site with { HostCommand = [$"{Options.Text("hosts-build")}/Checkpoint.Host/release/checkpointd"] };
+            site = site with { HostCommand = EarlierRelease.Of(Options).Host };
         await StartAsync(CreateHosts(site, TrialPlace.OnLoopback(layout == "hosts" ? Programs : TrialSite.Hosts)));
         var relays = layout == "hosts" ? 0 : Math.Max(RelaysMin, Programs - Hosts.Count);
         _relays = [.. Enumerable.Range(0, relays).Select(index => Own(Hosts[0].Relay(index)))];
@@ -88,21 +90,8 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
         Report.Say($"{name}: {await SecondsOfAsync(happen):0.0} s");
         await _load.BurstAsync(WritesAfterEvent);
         await _load.CheckCheckpointsAsync();
-        if (Options.Has("old-library"))
-            await CheckOldLibraryAsync();
-        else
-            await _load.CheckCopyAsync();
+        await _load.CheckCopyAsync();
         Report.Count("events");
-    }
-
-    /// <summary>It may miss the changes of a burst or a gap, but must report later ones.</summary>
-    private async Task CheckOldLibraryAsync()
-    {
-        var missed = await _load.AwaitCopyAsync(TimeSpan.FromSeconds(1));
-        Report.Say($"the old library has missed {missed.Count} sections so far");
-        await _load.BurstAsync(WritesAfterEvent);
-        await _load.CheckCheckpointsAsync();
-        await _load.CheckCopyAsync(onlyWritten: true);
     }
 
     private async Task BurstAsync()

@@ -9,6 +9,8 @@ namespace Checkpoint.Trials.Commands;
 /// <summary>The trials of applications with Akka.NET.</summary>
 internal static class AkkaCommands
 {
+    private const string UseEarlierPackage = $"use_akka_package {EarlierRelease.Commit}";
+
     public static TrialCommand[] All =>
     [
         new(
@@ -23,19 +25,18 @@ internal static class AkkaCommands
                 OneOf("remember", ["eventsourced", "ddata"], "Akka's store for remembered entities"),
                 Number("idle", 10, "Seconds for which the processor time is measured"),
                 Switch("socket", "Each node uses the socket of one host instead of contact points"),
-                Switch("old", "The nodes have the package of release 0.7"),
+                Switch("old", "The nodes have the package of the last release"),
             ],
-            options => [BuildHost, .. If(options.Has("old"), UsePackage("0.7"))],
+            options => [BuildHost, .. If(options.Has("old"), UseEarlierPackage)],
             options => new ShardTrial(options)),
         new(
             "leases",
             """
             Checks that CheckLease is never true at two owners, while processes compete for a lease under faults.
-            The cases "old" and "previous" have nodes with the packages of releases 0.7 and 0.8, which are built from the history.
+            The case "previous" has a node with the package of the last release, which is built from the history.
             """,
-            [Text("cases", "partition,pause,clocks,shortage,restart,restore,old,previous", "The cases, with commas between them")],
-            options =>
-                [BuildHost, .. If(HasCase(options, "old"), UsePackage("0.7")), .. If(HasCase(options, "previous"), UsePackage("0.8"))],
+            [Text("cases", "partition,pause,clocks,shortage,restart,restore,previous", "The cases, with commas between them")],
+            options => [BuildHost, .. If(options.Text("cases").Contains("previous", StringComparison.Ordinal), UseEarlierPackage)],
             options => new LeaseTrial(options)),
         new(
             "deployment",
@@ -52,9 +53,4 @@ internal static class AkkaCommands
             _ => [$"{BuildHost} Checkpoint.Deployment"],
             options => new DeploymentTrial(options)),
     ];
-
-    private static bool HasCase(TrialOptions options, string name) => options.Text("cases").Contains(name, StringComparison.Ordinal);
-
-    private static string UsePackage(string name) =>
-        $"use_akka_package {name} {EarlierRelease.All.Single(release => release.Name == name).Commit}";
 }

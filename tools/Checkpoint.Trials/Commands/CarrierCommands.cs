@@ -1,6 +1,4 @@
-using System.CommandLine;
 using Checkpoint.Trials.Carrier;
-using Checkpoint.Trials.Upgrades;
 using static Checkpoint.Trials.Commands.OptionKinds;
 using static Checkpoint.Trials.Commands.Steps;
 
@@ -32,15 +30,12 @@ internal static class CarrierCommands
                 Number("silence", 30, "Seconds without a callback after which a copy that differs is wrong"),
                 Number("lease", null, "The lease and the detection time of all hosts, in milliseconds"),
                 Text("library", null, "The full path of a folder with another libSaCkpt.so.1"),
-                Release("old-library", "Use the C library of this release. It may miss changes during an event, but none after it"),
-                Release("old-hosts", "Use the hosts and relays of this release"),
+                Switch("old-library", "Use the C library of the last release"),
+                Switch("old-hosts", "Use the hosts and relays of the last release"),
             ],
             SetUp,
             options => new CarrierTrial(options)),
     ];
-
-    private static Option<string> Release(string name, string help) =>
-        Text(name, null, help).AcceptOnlyFromAmong([.. EarlierRelease.All.Select(release => release.Name)]);
 
     private static string[] SetUp(TrialOptions options)
     {
@@ -48,10 +43,7 @@ internal static class CarrierCommands
             throw new FormatException("--library and --old-library exclude each other");
 
         // The trial chooses the library itself, since old hosts may go with the new library.
-        return [BuildHost, BuildHotStandby, .. UseRelease(options, "hosts"), .. UseRelease(options, "library"), "unset LD_LIBRARY_PATH"];
+        var release = If(options.Has("old-library") || options.Has("old-hosts"), UseEarlierRelease, "unset LD_LIBRARY_PATH");
+        return [BuildHost, BuildHotStandby, .. release];
     }
-
-    private static string[] UseRelease(TrialOptions options, string role) => options.Has($"old-{role}")
-        ? [$"use_release {role} {EarlierRelease.All.Single(release => release.Name == options.Text($"old-{role}")).Commit}"]
-        : [];
 }

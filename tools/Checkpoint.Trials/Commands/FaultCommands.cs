@@ -3,7 +3,6 @@ using Checkpoint.Trials.Handshakes;
 using Checkpoint.Trials.Relays;
 using Checkpoint.Trials.Soak;
 using Checkpoint.Trials.Stores;
-using Checkpoint.Trials.Upgrades;
 using static Checkpoint.Trials.Commands.OptionKinds;
 using static Checkpoint.Trials.Commands.Steps;
 
@@ -111,7 +110,7 @@ internal static class FaultCommands
                 Number("gap", 100, "Milliseconds that a write may take while another relay is killed or paused"),
                 Switch("previous", "Use the C library of the previous release"),
             ],
-            options => [BuildHost, BuildWriter, .. If(options.Has("previous"), $"use_release previous {EarlierRelease.All[^1].Commit}")],
+            options => [BuildHost, BuildWriter, .. If(options.Has("previous"), UseEarlierRelease)],
             options => new RelayTrial(options)),
         new(
             "members",

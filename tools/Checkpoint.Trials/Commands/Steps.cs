@@ -1,3 +1,5 @@
+using Checkpoint.Trials.Upgrades;
+
 namespace Checkpoint.Trials.Commands;
 
 /// <summary>The steps of a set-up that several trials share.</summary>
@@ -15,6 +17,7 @@ internal static class Steps
     public const string NeedDelay = "need_delay";
     public const string NeedRedisBenchmark = "need redis-tools redis-benchmark";
     public const string RunTrial = "run_trial";
+    public const string UseEarlierRelease = $"use_release {EarlierRelease.Commit}";
 
     public static string LinkServer(TrialOptions options) => options.Has("server") ? $"link_redis {options.Text("server")}" : "link_redis";
 

@@ -40,20 +40,17 @@ internal static class UpgradeCommands
         new(
             "upgrade",
             """
-            Upgrades three hosts of an earlier release one at a time, under C and .NET writers.
-            One host is upgraded; hosts of both releases are drained and killed; the host is downgraded; all are upgraded;
-            the protocol is raised, if there is a newer one; and the old binary is started, which must be refused unless it has
-            that protocol. The libraries and the command line of that release are used before and after the raise.
-            Each step checks the calls' history, and the Redis types that the protocol has.
-            Earlier releases are built from the history, and kept in .build/revisions.
+            Upgrades three hosts of the last release one at a time, and takes them back, under C and .NET writers.
+            One host is upgraded; hosts of both releases are drained and killed; all are upgraded; and all go back.
+            Relays, a mirror, libraries and command lines of each release are used with the hosts of the other one.
+            Each step checks the calls' history, the Redis keys and the mirror's copy.
+            The last release is built from the history, and kept in .build/revisions.
             """,
             [
-                OneOf("from", [.. EarlierRelease.All.Select(release => release.Name).Reverse()], "The hosts' first release"),
-                Number("protocol", null, "The first protocol, by default that release's", HostProtocol.Oldest, HostProtocol.Version),
                 Switch("etcd", "Use etcd and TLS instead of SQLite (etcd-server, openssl)"),
                 Number("gap", 500, "Milliseconds for which a planned step may stop the writes at other hosts"),
                 Number("lease", null, "The lease and the detection time of all hosts, in milliseconds", max: 10_000),
-                Switch("only-build", "Only build the earlier releases, and print the path of the host of --from"),
+                Switch("only-build", "Only build the last release, and print the path of its host"),
             ],
             SetUpUpgrade,
             options => new UpgradeTrial(options))
@@ -70,16 +67,11 @@ internal static class UpgradeCommands
 
     private static string[] SetUpUpgrade(TrialOptions options)
     {
-        string[] releases =
-        [
-            $"use_release founder {EarlierRelease.FounderOf(options).Commit}",
-            $"use_release previous {EarlierRelease.PreviousOf(options).Commit}",
-        ];
         if (options.Has("only-build"))
-            return releases;
+            return [UseEarlierRelease];
 
         // The trial names its credentials, and its hosts with TLS have no secret.
         var etcd = If(options.Has("etcd"), NeedEtcd, HostCertificate, ClientCertificate);
-        return ["unset CHECKPOINT_SECRET_FILE", BuildHostAndTool, BuildWriter, BuildCaller, .. etcd, .. releases];
+        return ["unset CHECKPOINT_SECRET_FILE", BuildHostAndTool, BuildWriter, BuildCaller, .. etcd, UseEarlierRelease];
     }
 }

@@ -1,3 +1,5 @@
+using Checkpoint.Trials.Upgrades;
+
 namespace Checkpoint.Trials.Leases;
 
 /// <summary>A trial whose applications are processes of <see cref="NodeProgram"/>.</summary>
@@ -7,14 +9,14 @@ public abstract class AkkaTrial(TrialOptions options) : Trial(options)
 
     protected static Task<string> AskAsync(ChildProgram node, string command) => AkkaNode.AskAsync(node, command);
 
-    /// <param name="release">That of its packages; null for this build.</param>
-    protected async Task<ChildProgram> StartNodeAsync(string? release, params string[] settings)
+    /// <param name="isOld">It has the packages of the last release instead of this build.</param>
+    protected async Task<ChildProgram> StartNodeAsync(bool isOld, params string[] settings)
     {
         _nodes++;
-        var package = release is null ? AppContext.BaseDirectory : Options.Text($"package-{release}");
+        var package = isOld ? Options.Text("package") : AppContext.BaseDirectory;
         var node = Own(AkkaNode.Start(package, Path.Combine(Site.Directory, $"akka{_nodes}.log"), settings));
         var loaded = await node.ReadLineAsync(Patience);
-        if (release is not null && loaded != $"{NodeProgram.AnswerPrefix}{release}")
+        if (isOld && loaded != $"{NodeProgram.AnswerPrefix}{EarlierRelease.Name}")
             throw new TrialException($"{node} has loaded the wrong release {loaded}");
         return node;
     }

@@ -1,3 +1,5 @@
+using Checkpoint.Trials.Upgrades;
+
 namespace Checkpoint.Trials.Leases;
 
 /// <summary>In each duel one process holds a lease, another keeps asking for it, and a fault strikes.</summary>
@@ -15,7 +17,7 @@ public sealed class LeaseTrial(TrialOptions options) : AkkaTrial(options)
         (string Name, Func<Node, Node, Task> Run)[] all =
         [
             ("partition", PartitionAsync), ("pause", PauseOwnerAsync), ("clocks", ClocksAsync), ("shortage", ShortageAsync),
-            ("restart", RestartAsync), ("restore", RestartAsync), ("old", BesideOldAsync), ("previous", BesidePreviousAsync),
+            ("restart", RestartAsync), ("restore", RestartAsync), ("previous", BesidePreviousAsync),
         ];
         foreach (var (name, run) in Options.Choice("cases", all, one => one.Name))
         {
@@ -27,7 +29,7 @@ public sealed class LeaseTrial(TrialOptions options) : AkkaTrial(options)
                 var timeout = name is "restart" or "restore" ? RestartTimeout : ShortTimeout;
 
                 // The old package comes first, so that it creates the checkpoint.
-                var one = await StartNodeAsync(Hosts[0], timeout, name switch { "old" => "0.7", "previous" => "0.8", _ => null });
+                var one = await StartNodeAsync(Hosts[0], timeout, isOld: name == "previous");
                 await AskAsync(one.Program, "want first");
                 await run(one, await StartNodeAsync(Hosts[1], timeout));
             });
@@ -44,13 +46,14 @@ public sealed class LeaseTrial(TrialOptions options) : AkkaTrial(options)
         await JudgeAsync("the owner's host falls silent", duel);
     }
 
-    private async Task CutAsync(string what, Node owner, Node rival)
+    private async Task<Duel> CutAsync(string what, Node owner, Node rival)
     {
         var duel = await BeginAsync(owner, rival);
         owner.Link.Cut();
         await UntilHeldAsync(rival, duel.Lease);
         owner.Link.Heal();
         await JudgeAsync(what, duel);
+        return duel;
     }
 
     private async Task PauseOwnerAsync(Node owner, Node rival)
@@ -108,31 +111,19 @@ public sealed class LeaseTrial(TrialOptions options) : AkkaTrial(options)
         await JudgeAsync("the owner reconnects", connected, mustKeep: true);
     }
 
-    private async Task BesideOldAsync(Node old, Node current)
-    {
-        await CutAsync("an owner with 0.7 is cut off", old, current);
-
-        // Only a node of this release can tell that another has expired.
-        await StartNodeAsync(Hosts[2], ShortTimeout);
-        await CutAsync("the rival has 0.7, and the owner is cut off", current, old);
-        await PauseOwnerAsync(current, old);
-        await KeepAsync("the rival has 0.7, hosts +60 s", current, old, "clock-offset", "60000");
-
-        // The old package's reservations now expire as soon as it writes them.
-        var duel = await BeginAsync(old, current);
-        await PauseAsync(2);
-        await AskAsync(old.Program, $"release {duel.Lease}");
-        await UntilHeldAsync(current, duel.Lease);
-        await JudgeAsync("an owner with 0.7 is 60 s behind, and then releases", duel);
-    }
-
     private async Task BesidePreviousAsync(Node previous, Node current)
     {
         (string Who, Node Owner, Node Rival)[] pairs =
-            [("an owner with 0.8", previous, current), ("an owner beside 0.8", current, previous)];
+            [($"an owner with {EarlierRelease.Name}", previous, current), ($"an owner beside {EarlierRelease.Name}", current, previous)];
         foreach (var (who, owner, rival) in pairs)
         {
-            await CutAsync($"{who} is cut off", owner, rival);
+            var cut = await CutAsync($"{who} is cut off", owner, rival);
+
+            // Nothing that the former owner has left may keep it from taking the lease again.
+            await AskAsync(rival.Program, $"release {cut.Lease}");
+            await UntilHeldAsync(owner, cut.Lease);
+            await JudgeAsync($"{who} takes its lease back", cut);
+
             await PauseOwnerAsync(owner, rival);
             var duel = await BeginAsync(owner, rival);
             await AskAsync(owner.Program, $"release {duel.Lease}");
@@ -141,13 +132,13 @@ public sealed class LeaseTrial(TrialOptions options) : AkkaTrial(options)
         }
     }
 
-    private async Task<Node> StartNodeAsync(TrialHost host, int timeout, string? release = null)
+    private async Task<Node> StartNodeAsync(TrialHost host, int timeout, bool isOld = false)
     {
         _count++;
         var socket = Path.Combine(Site.Directory, $"link{_count}");
         var link = Own(new SocketProxy(socket, host.Socket));
         var times = $"heartbeat-timeout = {timeout}s, heartbeat-interval = 500ms";
-        return new Node(await StartNodeAsync(release, "--socket", socket, "--lease", times), link);
+        return new Node(await StartNodeAsync(isOld, "--socket", socket, "--lease", times), link);
     }
 
     private async Task InjectAsync(string fault, string value)

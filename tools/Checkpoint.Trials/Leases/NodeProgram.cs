@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Checkpoint.Trials.Leases;
 
-/// <summary>An Akka application that answers commands on standard input. It uses only the public API of release 0.7.</summary>
+/// <summary>An Akka application that answers commands on standard input. It uses only the public API of the last release.</summary>
 internal static class NodeProgram
 {
     /// <summary>This tells an answer from Akka's log.</summary>

@@ -10,7 +10,7 @@ public sealed class ShardTrial(TrialOptions options) : AkkaTrial(options)
     /// <summary>The singleton counts too.</summary>
     private int Actors => Options.Number("shards") + 1;
 
-    private string? Release => Options.Has("old") ? "0.7" : null;
+    private bool IsOld => Options.Has("old");
 
     protected override async Task RunScenarioAsync()
     {
@@ -19,7 +19,7 @@ public sealed class ShardTrial(TrialOptions options) : AkkaTrial(options)
         await ScopeAsync(InjectFaultsAsync);
 
         // A cluster's own work varies by more than its leases cost.
-        _nodes = [await StartNodeAsync(Release, [.. Lease, .. WayTo(Hosts[0])])];
+        _nodes = [await StartNodeAsync(IsOld, [.. Lease, .. WayTo(Hosts[0])])];
         var since = Stopwatch.StartNew();
         var taken = await AskAsync(_nodes[0], $"take {Actors}");
         Report.Check(taken == $"{Actors}", $"one node without a cluster has acquired {taken} leases in {since.Elapsed.TotalSeconds:0.0} s");
@@ -57,7 +57,7 @@ public sealed class ShardTrial(TrialOptions options) : AkkaTrial(options)
         var ports = LoopbackPorts.Free(Hosts.Count);
         string[] shared = ["--shards", Options.Text("shards"), "--remember", Options.Text("remember"), "--first-port", $"{ports[0]}"];
         var settings = Hosts.Zip(ports, string[] (host, port) => [.. shared, .. lease, .. WayTo(host), "--port", $"{port}"]);
-        _nodes = await Task.WhenAll(settings.Select(one => StartNodeAsync(Release, one)));
+        _nodes = await Task.WhenAll(settings.Select(one => StartNodeAsync(IsOld, one)));
         await Wait.ForAsync("the Akka cluster", async () => (await CountAsync("members")).Min() == _nodes.Length, Patience, Cancel);
 
         var since = Stopwatch.StartNew();

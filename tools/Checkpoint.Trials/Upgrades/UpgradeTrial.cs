@@ -5,8 +5,8 @@ using Checkpoint.Trials.Writers;
 namespace Checkpoint.Trials.Upgrades;
 
 /// <summary>
-/// A rolling upgrade from an earlier release; its help lists the steps. Writers measure gaps, and check their own writes. Callers in
-/// C and .NET share one checkpoint, and the history of their calls in each step must be linearizable.
+/// A rolling upgrade from the last release and back; its help lists the steps. Writers measure gaps, and check their own writes.
+/// Callers in C and .NET share one checkpoint, and the history of their calls in each step must be linearizable.
 /// </summary>
 public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
 {
@@ -16,18 +16,13 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
     /// <summary>What a host logs when it cannot read what another release has sent or stored.</summary>
     private static readonly string[] Misreadings = ["Dropped a message", "did not take a", "could not be encoded", "serializ", "damaged"];
 
-    private readonly EarlierRelease _previous = EarlierRelease.PreviousOf(options) with { Folder = options.Text("previous-build") };
-
-    /// <summary>The release whose host starts first, and so chooses the cluster's protocol.</summary>
-    private readonly EarlierRelease _founder = EarlierRelease.FounderOf(options) with { Folder = options.Text("founder-build") };
+    private readonly EarlierRelease _previous = EarlierRelease.Of(options);
     private readonly UpgradeKeys _keys = new(options.Site.Directory);
     private readonly List<ICallingClient> _callers = [];
-    private int _protocol = EarlierRelease.FounderOf(options).NewestProtocol;
-    private NativeWriter? _relayed;
+    private readonly List<NativeWriter> _relayed = [];
+    private readonly List<TrialHost> _relays = [];
     private int _step;
     private int _oldRuns;
-
-    private IEnumerable<EarlierRelease> OldReleases => new[] { _founder, _previous }.Distinct();
 
     private string[] Credentials => Options.Has("certificates")
         ? ["--certificate", Options.Certificates.Peer.Certificate]
@@ -38,7 +33,7 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
         await StartOldClusterAsync();
         var (one, two, three) = (Hosts[0], Hosts[1], Hosts[2]);
         await RestartAsync("upgrade", one, New(one));
-        await ExpectMixedClusterAsync(upgraded: one, old: two);
+        await ExpectNoRaiseAsync();
         await UseOldProgramsAsync(one);
         await DrainAsync("drain the new", one, through: two);
 
@@ -47,15 +42,20 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
         await DrainAsync("drain the old", three, through: one);
         await KillAsync("kill the new primary", one);
 
-        await RestartAsync("downgrade", one, Old(one));
-        await RestartAsync("upgrade", one, New(one));
         await RestartAsync("upgrade", two, New(two), () => ForgetAsync(two, through: one, witness: three));
         await RestartAsync("upgrade", three, New(three));
-        await ExpectOldImportAsync(one);
-        await RaiseAsync(two);
-        await UnderLoadAsync("old binary on", three, isPlanned: true, () => TryOldBinariesAsync(three));
-        await ExpectExportIsKeptAsync(one);
-        await EndAsync(_relayed is null ? Load : [.. Load, _relayed]);
+        await ExpectNoRaiseAsync();
+        await UseOldProgramsAsync(two);
+        foreach (var relay in _relays)
+            await UseOldProgramsAsync(relay);
+        await RestoreBackupAsync(one, exporter: Tool, importer: _previous.Tool);
+        await ChangeMirrorAsync(Site.HostCommand);
+
+        foreach (var host in Hosts)
+            await RestartAsync("downgrade", host, Old(host));
+        await RestoreBackupAsync(one, exporter: _previous.Tool, importer: Tool);
+        await ChangeMirrorAsync(_previous.Host);
+        await EndAsync([.. Load, .. _relayed]);
         await ExpectAsync(one, [Tool, "verify"], 0, " 0 with replicas that differ");
 
         var gap = Report.Samples(PlannedGap).Max();
@@ -66,7 +66,7 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
 
     private string[] New(TrialHost host) => [.. Site.HostCommand, .. _keys.ArgumentsOf(IndexOf(host))];
 
-    private string[] Old(TrialHost host) => _previous.IsThird ? _previous.Host : [.. _previous.Host, .. _keys.ArgumentsOf(IndexOf(host))];
+    private string[] Old(TrialHost host) => [.. _previous.Host, .. _keys.ArgumentsOf(IndexOf(host))];
 
     private int IndexOf(TrialHost host) => Hosts.ToList().IndexOf(host);
 
@@ -86,10 +86,11 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
         _keys.CreateUser();
         foreach (var host in CreateHosts(site))
             host.Command = Old(host);
-        await FoundAsync();
+        await StartAsync(Hosts);
         await StartLoadAsync();
-        if (_protocol >= ProtocolFor.RemoteSessions)
-            await StartRelayedWriterAsync();
+        await StartRelayedWriterAsync(_previous.Host);
+        await StartRelayedWriterAsync(Site.HostCommand);
+        await StartOldMirrorAsync();
         var remote = Own(await RemoteClient.StartAsync("net", Hosts, Shared, Cancel));
         await remote.CreateAsync(Cancel);
         _callers.Add(remote);
@@ -97,32 +98,17 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
             Own(new NativeClient($"c-{host.Name}", host, Options.Program("caller"), Shared, NativeClient.PatientTimeout))));
     }
 
-    private async Task FoundAsync()
-    {
-        if (_founder == _previous)
-        {
-            await StartAsync(Hosts);
-            return;
-        }
-
-        var first = Hosts[0];
-        first.Command = _founder.Host;
-        await StartAsync(first);
-        await StartAsync(Hosts.Skip(1));
-        await AwaitSignalAsync(Hosts[1]);
-        await LeaveAsync(first);
-        await RejoinAsync(first, Old(first));
-    }
-
     /// <summary>Its checkpoints have a retention of 0, so they last only if the hosts keep its handles while it moves.</summary>
-    private async Task StartRelayedWriterAsync()
+    private async Task StartRelayedWriterAsync(IReadOnlyList<string> release)
     {
-        var relay = Own(Hosts[0].Relay(1));
-        relay.Command = _previous.RelayMayDropHandles ? Site.HostCommand : _previous.Host;
+        var relay = Own(Hosts[0].Relay(_relays.Count));
+        _relays.Add(relay);
+        relay.Command = release;
         await StartAsync(relay);
-        _relayed = Own(new NativeWriter(relay.Name, relay, Report));
-        _relayed.Allows = call => Wait.IsTransient(call.Status) && call.Call != "last-read";
-        await _relayed.StartAsync(Options.Program("writer"), "relayed");
+        var writer = Own(new NativeWriter(relay.Name, relay, Report));
+        _relayed.Add(writer);
+        writer.Allows = call => Wait.IsTransient(call.Status) && call.Call != "last-read";
+        await writer.StartAsync(Options.Program("writer"), "relayed");
     }
 
     /// <summary>No write may be lost, and in a planned step no client of another host may see an error.</summary>
@@ -133,12 +119,9 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
     private async Task JudgeStepAsync(TrialHost? target, bool isPlanned, Func<Task> act)
     {
         _step++;
-        if (_protocol >= ProtocolFor.Transactions)
-            await _keys.WriteAsync(IndexOf(target ?? Hosts[0]));
-        if (_protocol >= ProtocolFor.Collections)
-            await _keys.ExtendCollectionsAsync(IndexOf(target ?? Hosts[0]));
-        if (_protocol >= ProtocolFor.Streams)
-            await _keys.ExtendStreamAsync(IndexOf(target ?? Hosts[0]));
+        await _keys.WriteAsync(IndexOf(target ?? Hosts[0]));
+        await _keys.ExtendCollectionsAsync(IndexOf(target ?? Hosts[0]));
+        await _keys.ExtendStreamAsync(IndexOf(target ?? Hosts[0]));
         var guest = await StartRemoteWriterAsync($"guest-{_step}", [target ?? Hosts[0]]);
         var elsewhere = Load.FindAll(writer => writer.HostName != target?.Name);
         foreach (var writer in Load.Append(guest))
@@ -147,8 +130,8 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
         var gaps = await MeasureGapsAsync(elsewhere, () => RecordAsync(recorder, act));
         await EndAsync(guest);
         Load.ForEach(writer => writer.Allows = _ => false);
-        if (_protocol >= ProtocolFor.Transactions)
-            await CheckKeysAndFencesAsync();
+        await CheckKeysAndFencesAsync();
+        await ExpectMirroredAsync();
 
         var history = recorder.Operations();
         if (HistoryChecker.Check(history) is { Answer: not Answer.Linearizable } verdict)
@@ -166,8 +149,8 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
         await _keys.CheckAsync();
         for (var index = 0; index < Hosts.Count; index++)
             await FenceCheck.RunAsync(Hosts[index], Hosts[(index + 1) % Hosts.Count], Patience, Cancel);
-        if (_relayed is not null)
-            await _relayed.ProgressAsync();
+        foreach (var writer in _relayed)
+            await writer.ProgressAsync();
     }
 
     private async Task RecordAsync(Recorder recorder, Func<Task> act)

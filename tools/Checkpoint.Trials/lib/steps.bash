@@ -52,20 +52,20 @@ copy_redis_libraries() {
   ln -s "$PWD/.build/redis-libraries/node_modules" "$run/programs/libraries/"
 }
 
-# ROLE COMMIT: the trial finds that release's programs in --ROLE-build. Its C programs load the library of the release that is named last.
+# COMMIT: the trial finds that release's programs in --previous-build, and its C programs load that release's library.
 use_release() {
-  build_revision "$2" src/Checkpoint.Cli samples/Hello
-  provided+=("--$1-build" "$other/$build/bin")
+  build_revision "$1" src/Checkpoint.Cli samples/Hello
+  provided+=(--previous-build "$other/$build/bin")
   export LD_LIBRARY_PATH=$other/Checkpoint.Native/build
 }
 
-# RELEASE COMMIT: the trial finds that release's Checkpoint.AkkaHosting, with its client, in --package-RELEASE.
+# COMMIT: the trial finds that release's Checkpoint.AkkaHosting, with its client, in --package.
 use_akka_package() {
-  local root=$PWD/.build/revisions/$2-akka
-  provided+=("--package-$1" "$root/src/Checkpoint.AkkaHosting/bin/Release/net10.0")
+  local root=$PWD/.build/revisions/$1-akka
+  provided+=(--package "$root/src/Checkpoint.AkkaHosting/bin/Release/net10.0")
   [ ! -e "$root/.built" ] || return 0
   mkdir -p "$root"
-  git archive "$2" | tar -x -C "$root"
+  git archive "$1" | tar -x -C "$root"
   dotnet build "$root/src/Checkpoint.AkkaHosting" -c Release -v quiet -nologo "-clp:ErrorsOnly;NoSummary" -p:RunAnalyzers=false
   touch "$root/.built"
 }
