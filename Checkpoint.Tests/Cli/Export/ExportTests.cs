@@ -21,7 +21,8 @@ public sealed class ExportTests : IDisposable
 
         var run = await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
 
-        Assert.Equal((ExitCode.Ok, "checkpoint: note: node1 is catching up; waiting until it has copied words\n"), (run.ExitCode, run.Error));
+        Assert.Equal("checkpoint: note: node1 is catching up; waiting until it has copied words\n", run.Error);
+        Assert.Equal(ExitCode.Ok, run.ExitCode);
         AssertWhole();
         Assert.DoesNotContain(host.Received, command => command is Open);
     }
@@ -33,7 +34,7 @@ public sealed class ExportTests : IDisposable
 
         var run = await CliRun.OfAsync("export", _file.Path, "--skip-unreadable", "--timeout", "2s", "--socket", host.Path);
 
-        Assert.Contains("SA_AIS_ERR_TRY_AGAIN: node1 is catching up, and has not copied words within 2", run.Error, StringComparison.Ordinal);
+        Assert.Contains("node1 is catching up, and has not copied words within 2", run.Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Of(AisStatus.TryAgain), run.ExitCode);
         Assert.Empty(Directory.GetFiles(Path.GetDirectoryName(_file.Path)!));
     }

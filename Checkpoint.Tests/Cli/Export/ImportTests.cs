@@ -171,7 +171,8 @@ public sealed class ImportTests : IDisposable
     /// <summary>A host without checkpoints.</summary>
     private static FakeGateway Empty(Func<AisStatus> create) => new(request => [AnswerOfEmpty(request, create)]);
 
-    private static SessionProtocol.Answer AnswerOfEmpty(SessionProtocol.Request request, Func<AisStatus>? create = null) => request.Command switch
+    private static SessionProtocol.Answer AnswerOfEmpty(
+        SessionProtocol.Request request, Func<AisStatus>? create = null) => request.Command switch
     {
         SessionProtocol.ListCheckpoints => Ok(request, new SessionProtocol.CheckpointList([])),
         SessionProtocol.ShowCheckpoint => Ok(request, Samples.Detail with { NumOpeners = 1, UsedSize = 0 }),

@@ -14,10 +14,12 @@ namespace Checkpoint.Cli.Commands;
 [JsonSerializable(typeof(FaultJson))]
 [JsonSerializable(typeof(ForceJson))]
 [JsonSerializable(typeof(ForgetJson))]
+[JsonSerializable(typeof(ImportJson))]
 [JsonSerializable(typeof(PutJson))]
 [JsonSerializable(typeof(RaiseJson))]
 [JsonSerializable(typeof(RetentionJson))]
 [JsonSerializable(typeof(ServeJson))]
 [JsonSerializable(typeof(UnlinkJson))]
+[JsonSerializable(typeof(UpgradeJson))]
 [JsonSerializable(typeof(VerifyJson))]
 internal sealed partial class CommandShapes : JsonSerializerContext;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
 using Checkpoint.Cli.Files;
@@ -141,7 +140,9 @@ public static class ImportCommand
     {
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json => WriteJson(json, path, plan, importer, notes));
+            var names = plan.Select(planned => planned.Checkpoint.Name.ToString());
+            var json = new ImportJson(path, names, importer.Sections, importer.Bytes, importer.Expired, notes);
+            JsonOutput.Document(invocation.Terminal, json, CommandShapes.Default.ImportJson);
             return;
         }
 
@@ -149,22 +150,7 @@ public static class ImportCommand
             invocation.Terminal.Error.WriteLine($"checkpoint: note: {note}");
         invocation.Terminal.Out.WriteLine($"{path}: {plan.Count} checkpoints with {importer.Sections} sections, {SizeText.Of(importer.Bytes)}, are in the service");
     }
-
-    private static void WriteJson(Utf8JsonWriter json, string path, IReadOnlyList<PlannedCheckpoint> plan, CheckpointImporter importer, List<string> notes)
-    {
-        json.WriteStartObject();
-        json.WriteString("file", path);
-        json.WriteStartArray("checkpoints");
-        foreach (var planned in plan)
-            json.WriteStringValue(planned.Checkpoint.Name.ToString());
-        json.WriteEndArray();
-        json.WriteNumber("sections", importer.Sections);
-        json.WriteNumber("bytes", importer.Bytes);
-        json.WriteNumber("expiredLeftOut", importer.Expired);
-        json.WriteStartArray("notes");
-        foreach (var note in notes)
-            json.WriteStringValue(note);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
 }
+
+internal sealed record ImportJson(
+    string File, IEnumerable<string> Checkpoints, int Sections, long Bytes, int ExpiredLeftOut, IEnumerable<string> Notes);

@@ -61,7 +61,7 @@ public static class MigrateCommand
         else
             throw new CliFailure(ExitCode.Usage, "NAME is missing", "name the checkpoint, or add --check");
         if (invocation.Json)
-            JsonOutput.Document(invocation.Terminal, report.WriteJson);
+            JsonOutput.Document(invocation.Terminal, report.ToJson(), MigrationShapes.Default.MigrationJson);
         else
             report.WriteText(invocation.Terminal);
         return report.IsComplete && report.HasAllCommands ? ExitCode.Ok : ExitCode.Refused;

@@ -28,13 +28,7 @@ public static class UpgradeCommand
         var protocol = (await link.AskAsync<NodeHosts>(new GetNodeHosts(), cancel)).Protocol;
         if (invocation.Json)
         {
-            JsonOutput.Document(invocation.Terminal, json =>
-            {
-                json.WriteStartObject();
-                json.WriteNumber("previous", before.Protocol);
-                json.WriteNumber("protocol", protocol);
-                json.WriteEndObject();
-            });
+            JsonOutput.Document(invocation.Terminal, new(before.Protocol, protocol), CommandShapes.Default.UpgradeJson);
             return;
         }
 
@@ -62,3 +56,5 @@ public static class UpgradeCommand
         }
     }
 }
+
+internal sealed record UpgradeJson(int Previous, int Protocol);

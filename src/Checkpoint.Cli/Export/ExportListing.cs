@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Export;
@@ -10,28 +9,16 @@ internal static class ExportListing
     {
         if (asJson)
         {
-            JsonOutput.Document(terminal, json => WriteJson(json, plan));
+            var rows = plan.Select(planned => new ListedCheckpointJson($"{planned.Checkpoint.Name}", planned.Sections, planned.Bytes));
+            JsonOutput.Document(terminal, new(rows), ExportShapes.Default.ExportListingJson);
             return;
         }
 
         foreach (var planned in plan)
             terminal.Out.WriteLine($"{planned.Checkpoint.Name}: {planned.Sections} sections, {SizeText.Of(planned.Bytes)}");
     }
-
-    private static void WriteJson(Utf8JsonWriter json, IReadOnlyList<PlannedCheckpoint> plan)
-    {
-        json.WriteStartObject();
-        json.WriteStartArray("checkpoints");
-        foreach (var planned in plan)
-        {
-            json.WriteStartObject();
-            json.WriteString("name", planned.Checkpoint.Name.ToString());
-            json.WriteNumber("sections", planned.Sections);
-            json.WriteNumber("bytes", planned.Bytes);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
 }
+
+internal sealed record ExportListingJson(IEnumerable<ListedCheckpointJson> Checkpoints);
+
+internal sealed record ListedCheckpointJson(string Name, long Sections, long Bytes);

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Export;
@@ -28,11 +27,11 @@ internal sealed class ExportReport(string path)
         var terminal = invocation.Terminal;
         if (invocation.Json && toError)
         {
-            terminal.Error.WriteLine(JsonOutput.ToText(WriteJson));
+            terminal.Error.WriteLine(JsonOutput.ToText(ToJson(), ExportShapes.Default.ExportJson));
         }
         else if (invocation.Json)
         {
-            JsonOutput.Document(terminal, WriteJson);
+            JsonOutput.Document(terminal, ToJson(), ExportShapes.Default.ExportJson);
         }
         else
         {
@@ -53,28 +52,16 @@ internal sealed class ExportReport(string path)
             yield return "the export is empty";
     }
 
-    private void WriteJson(Utf8JsonWriter json)
+    private ExportJson ToJson()
     {
-        json.WriteStartObject();
-        json.WriteString("file", path);
-        json.WriteStartArray("checkpoints");
-        foreach (var checkpoint in Checkpoints)
-        {
-            json.WriteStartObject();
-            json.WriteString("safCkpt", checkpoint.Name.ToString());
-            json.WriteNumber("sections", checkpoint.Sections);
-            json.WriteNumber("bytes", checkpoint.Bytes);
-            json.WriteBoolean("oneMoment", true);
-            json.WriteNumber("corruptedLeftOut", checkpoint.Corrupted);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteNumber("ephemeralLeftOut", Ephemeral);
-        json.WriteStartArray("notes");
-        foreach (var note in AllNotes())
-            json.WriteStringValue(note);
-        json.WriteEndArray();
-        json.WriteEndObject();
+        var rows = Checkpoints.Select(checkpoint =>
+            new ExportedCheckpointJson($"{checkpoint.Name}", checkpoint.Sections, checkpoint.Bytes, OneMoment: true, checkpoint.Corrupted));
+        return new(path, rows, Ephemeral, AllNotes());
     }
 }
+
+internal sealed record ExportJson(
+    string File, IEnumerable<ExportedCheckpointJson> Checkpoints, int EphemeralLeftOut, IEnumerable<string> Notes);
+
+/// <param name="OneMoment">Always true, because each checkpoint comes from a snapshot. Scripts written for 0.9 read it.</param>
+internal sealed record ExportedCheckpointJson(string SafCkpt, int Sections, long Bytes, bool OneMoment, int CorruptedLeftOut);

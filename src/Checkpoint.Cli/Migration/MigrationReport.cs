@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Checkpoint.Cli.Output;
 
 namespace Checkpoint.Cli.Migration;
@@ -96,45 +95,19 @@ internal sealed class MigrationReport(CheckpointName? name)
                 + $"{NotCopied.Count} not copied{differences}{missing}");
     }
 
-    public void WriteJson(Utf8JsonWriter json)
-    {
-        json.WriteStartObject();
-        json.WriteString("safCkpt", name?.ToString());
-        json.WriteNumber("keys", Copied.Count);
-        json.WriteNumber("bytes", Bytes);
-        WriteKeys(json, "notCopied", NotCopied);
-        WriteKeys(json, "differences", Differences);
-        if (EvictedKeys is { } evicted)
-            json.WriteNumber("evicted", evicted);
-        else
-            json.WriteNull("evicted");
-        WriteTexts(json, "otherDatabases", OtherDatabases ?? []);
-        WriteTexts(json, "notes", OldKeys is null ? AllNotes : AllNotes.Append(OldKeys));
-        WriteTexts(json, "missingCommands", (MissingCommands ?? []).Select(command => command.Name));
-        json.WriteEndObject();
-    }
+    public MigrationJson ToJson() => new(
+        SafCkpt: name?.ToString(),
+        Keys: Copied.Count,
+        Bytes: Bytes,
+        NotCopied: ToJson(NotCopied),
+        Differences: ToJson(Differences),
+        Evicted: EvictedKeys,
+        OtherDatabases: OtherDatabases ?? [],
+        Notes: OldKeys is null ? AllNotes : AllNotes.Append(OldKeys),
+        MissingCommands: (MissingCommands ?? []).Select(command => command.Name));
 
-    private static void WriteKeys(Utf8JsonWriter json, string property, OrderedDictionary<string, string> keys)
-    {
-        json.WriteStartArray(property);
-        foreach (var (key, reason) in keys)
-        {
-            json.WriteStartObject();
-            json.WriteString("key", key);
-            json.WriteString("reason", reason);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
-
-    private static void WriteTexts(Utf8JsonWriter json, string property, IEnumerable<string> texts)
-    {
-        json.WriteStartArray(property);
-        foreach (var text in texts)
-            json.WriteStringValue(text);
-        json.WriteEndArray();
-    }
+    private static IEnumerable<KeyProblemJson> ToJson(OrderedDictionary<string, string> reasons) =>
+        reasons.Select(pair => new KeyProblemJson(pair.Key, pair.Value));
 
     private void WriteMissingCommands(Terminal terminal)
     {
@@ -149,3 +122,16 @@ internal sealed class MigrationReport(CheckpointName? name)
                 + "start, so add --ignore-missing-commands if this database's clients need none of them");
     }
 }
+
+internal sealed record MigrationJson(
+    string? SafCkpt,
+    int Keys,
+    long Bytes,
+    IEnumerable<KeyProblemJson> NotCopied,
+    IEnumerable<KeyProblemJson> Differences,
+    long? Evicted,
+    IEnumerable<string> OtherDatabases,
+    IEnumerable<string> Notes,
+    IEnumerable<string> MissingCommands);
+
+internal sealed record KeyProblemJson(string Key, string Reason);

@@ -115,14 +115,7 @@ internal sealed class MirrorDemo(Invocation invocation, string program)
             return;
         }
 
-        JsonOutput.Document(invocation.Terminal, json =>
-        {
-            json.WriteStartObject();
-            json.WriteNumber("kept", kept);
-            json.WriteNumber("lost", lost);
-            json.WriteNumber("lostSeconds", Math.Round(seconds, 3));
-            json.WriteEndObject();
-        });
+        JsonOutput.Document(invocation.Terminal, new(kept, lost, Math.Round(seconds, 3)), MirrorShapes.Default.MirrorDemoJson);
     }
 
     private List<HostProcess> StartSite(string name, IReadOnlyList<DnsEndPoint> members)
@@ -166,3 +159,5 @@ internal sealed class MirrorDemo(Invocation invocation, string program)
         Steps.Flush();
     }
 }
+
+internal sealed record MirrorDemoJson(int Kept, int Lost, double LostSeconds);

@@ -176,20 +176,8 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
             return;
         }
 
-        JsonOutput.Document(invocation.Terminal, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("mirror", mirror.HostName);
-            json.WriteBoolean("lossless", isLossless);
-            json.WriteNumber("roundTime", status.RoundTime);
-            json.WriteNumber("checkpoints", _checkpoints);
-            json.WriteNumber("sections", importer.Sections);
-            json.WriteNumber("bytes", importer.Bytes);
-            json.WriteStartArray("notes");
-            notes.ForEach(json.WriteStringValue);
-            json.WriteEndArray();
-            json.WriteEndObject();
-        });
+        var json = new PromotionJson(mirror.HostName, isLossless, status.RoundTime, _checkpoints, importer.Sections, importer.Bytes, notes);
+        JsonOutput.Document(invocation.Terminal, json, MirrorShapes.Default.PromotionJson);
     }
 
     /// <summary>With <c>--json</c>, scripts expect at most one document on standard error.</summary>
@@ -199,3 +187,6 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
             invocation.Terminal.Error.WriteLine($"checkpoint: {line}");
     }
 }
+
+internal sealed record PromotionJson(
+    string Mirror, bool Lossless, long RoundTime, int Checkpoints, int Sections, long Bytes, IEnumerable<string> Notes);
