@@ -7,6 +7,9 @@ internal sealed record EarlierRelease(string Folder)
     public const string Name = "0.9";
     public const string Commit = "8bb1e7a2";
 
+    /// <summary>The newest that it speaks.</summary>
+    public const int Protocol = 10;
+
     public string[] Host => [$"{Folder}/Checkpoint.Host/release/checkpointd"];
 
     public string Tool => $"{Folder}/Checkpoint.Cli/release/checkpoint";

@@ -10,7 +10,7 @@ public sealed partial class UpgradeTrial
     private async Task ExpectNoRaiseAsync()
     {
         foreach (var host in Hosts)
-            await ExpectAsync(host, [Tool, "upgrade"], 0, $"already uses protocol {HostProtocol.Oldest}");
+            await ExpectAsync(host, [Tool, "upgrade"], 0, $"already uses protocol {EarlierRelease.Protocol}");
     }
 
     private async Task RestoreBackupAsync(TrialHost host, string exporter, string importer)
