@@ -13,7 +13,7 @@ namespace Checkpoint.Actors.Checkpoints;
 /// </summary>
 internal static class HostShard
 {
-    /// <summary>Not "checkpoint": a region of that name is how hosts of the first release are recognized.</summary>
+    /// <summary>It is part of the paths by which the hosts address each other, so it must stay the same.</summary>
     public const string TypeName = "checkpoint-entities";
 
     /// <summary>No checkpoint has this entity id.</summary>

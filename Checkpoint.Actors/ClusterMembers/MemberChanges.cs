@@ -38,18 +38,12 @@ internal static class MemberChanges
         if (staying.Count == before.Count && newHosts.Count == 0 && newRelays.Count == 0)
             return null;
 
-        // Earlier protocols use the view's own number until a relay has joined.
-        var followsViews = view.Protocol < ProtocolFor.RisingMemberViews && log.Last < view.Number && newRelays.Count == 0;
-        var number = followsViews ? view.Number : Math.Max(log.Last + 1, view.Number * NumbersPerView);
+        var number = Math.Max(log.Last + 1, view.Number * NumbersPerView);
         var leaving = before.Except(staying).ToHashSet();
         var members = log.Members.Select(member => leaving.Contains(member) ? member with { Until = number } : member).ToList();
         var ids = staying.Select(member => member.Id).ToHashSet();
         foreach (var host in newHosts)
-        {
-            var since = followsViews ? view.Since[view.IndexOf(host)] : number;
-            members.Add(new(TakeId(host.Address, ids), hosts[host], since, host, RelayRun: 0, From: number));
-        }
-
+            members.Add(new(TakeId(host.Address, ids), hosts[host], Since: number, host, RelayRun: 0, From: number));
         foreach (var (run, facts) in newRelays)
             members.Add(new(TakeId($"relay {facts.Name}", ids), facts, Since: number, Host: null, run, From: number));
         return Shortened([.. log.Numbers, number], members);

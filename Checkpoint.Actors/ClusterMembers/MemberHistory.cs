@@ -6,8 +6,7 @@ namespace Checkpoint.Actors.ClusterMembers;
 
 /// <summary>
 /// One host's copy of the membership that programs see. A view of the hosts enters the log once it has started, since the leases of evicted
-/// hosts have then expired. Programs see only committed changes, so all see the same ones in the same order. Before protocol 6 there are no
-/// member relays, and each host keeps the log by itself. Pure.
+/// hosts have then expired. Programs see only committed changes, so all see the same ones in the same order. Pure.
 /// </summary>
 /// <param name="send">The message may be lost.</param>
 internal sealed class MemberHistory<TSession>(HostId self, RelaySessions<TSession> relays, Action<HostId, HostMessage> send)
@@ -50,11 +49,10 @@ internal sealed class MemberHistory<TSession>(HostId self, RelaySessions<TSessio
         _started = view;
         foreach (var gone in _introduced.Keys.Where(host => !view.Contains(host)).ToList())
             _introduced.Remove(gone);
-        var isShared = view.Protocol >= ProtocolFor.MemberRelays;
         _sequencer = null;
-        if (number <= _logView || (isShared && view.Hosts[0] != self))
+        if (number <= _logView || view.Hosts[0] != self)
             return;
-        _sequencer = new(self, view, isShared ? view.Hosts : [self]);
+        _sequencer = new(self, view);
         _logView = number;
     }
 

@@ -7,8 +7,7 @@ namespace Checkpoint.Actors.ClusterMembers;
 /// The first host of a view orders the changes of the membership, and commits each when all hosts have accepted it. That host is the
 /// oldest, so it has every change that an earlier view has committed, and need not ask for them. Pure; it lasts for one view.
 /// </summary>
-/// <param name="voters">The hosts that must accept a change, including this one.</param>
-internal sealed class MemberSequencer(HostId self, View view, IReadOnlyList<HostId> voters)
+internal sealed class MemberSequencer(HostId self, View view)
 {
     public const long ResendInterval = 100 * AisTime.NanosecondsPerMillisecond;
 
@@ -22,17 +21,18 @@ internal sealed class MemberSequencer(HostId self, View view, IReadOnlyList<Host
     private bool _isDeparturePending;
 
     /// <summary>The newest change that all hosts have accepted, or 0.</summary>
-    public long Accepted => voters.Min(host => _reports.GetValueOrDefault(host)?.Accepted ?? 0);
+    public long Accepted => view.Hosts.Min(host => _reports.GetValueOrDefault(host)?.Accepted ?? 0);
 
     /// <summary>Time alone may bring a change or another offer.</summary>
     public bool IsBusy => _isDeparturePending || _servesSince is null || Behind.Any();
 
     private IEnumerable<HostId> Behind =>
-        voters.Where(host => host != self && !(_reports.TryGetValue(host, out var report) && (report.Accepted, report.Committed) == _offered));
+        view.Hosts.Where(host => host != self
+            && !(_reports.TryGetValue(host, out var report) && (report.Accepted, report.Committed) == _offered));
 
     public void OnReport(HostId from, MemberReport report)
     {
-        if (report.View == view.Number && voters.Contains(from))
+        if (report.View == view.Number && view.Hosts.Contains(from))
             _reports[from] = report;
     }
 
@@ -53,7 +53,7 @@ internal sealed class MemberSequencer(HostId self, View view, IReadOnlyList<Host
             return MemberChanges.Apply(log, view, hosts, members);
 
         // A relay counts as gone only when every host has reported, and the relay has had time to connect again.
-        var mayRemove = _reports.Count == voters.Count && now - _servesSince >= ReconnectTime;
+        var mayRemove = _reports.Count == view.Hosts.Length && now - _servesSince >= ReconnectTime;
         var wanted = mayRemove ? connected : [.. members, .. connected];
         return MemberChanges.Apply(log, view, hosts, wanted);
     }

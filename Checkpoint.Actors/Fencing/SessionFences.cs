@@ -85,7 +85,7 @@ internal sealed class SessionFences<TSession>(HostId self)
                 Confirm(host, key);
         foreach (var (key, fence) in _fences)
         {
-            var missing = view.Protocol >= ProtocolFor.RemoteSessions ? view.Hosts.Except([self, .. fence.Confirmed]).ToList() : [];
+            var missing = view.Hosts.Except([self, .. fence.Confirmed]).ToList();
             if (missing.Count == 0 && !_sessions.ContainsKey(key))
             {
                 _fences.Remove(key);

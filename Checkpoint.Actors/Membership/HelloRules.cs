@@ -1,4 +1,3 @@
-using System.Globalization;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Views;
@@ -9,10 +8,10 @@ namespace Checkpoint.Actors.Views;
 /// </summary>
 public static class HelloRules
 {
-    /// <summary>Version and commit. Hosts of two releases work together where <see cref="Protocol"/> is equal.</summary>
+    /// <summary>Version and commit. It may differ between the hosts of a cluster.</summary>
     public const string Release = "the release";
 
-    /// <summary>Always <see cref="HostProtocol.Implied"/>, because release 0.3 refuses any other value.</summary>
+    /// <summary>Always <see cref="HostProtocol.Implied"/>, because 0.9 refuses any other value.</summary>
     public const string Protocol = "the protocol between hosts";
 
     /// <summary>
@@ -31,7 +30,7 @@ public static class HelloRules
                 ? $"checkpoint.journal: this host's journal knows no cluster, that of {other} is of cluster {theirs.Cluster}: all hosts of a cluster share one journal"
                 : $"checkpoint.journal: this host's journal is of cluster {mine.Cluster}, that of {other} of cluster {theirs.Cluster}: all hosts of a cluster share one journal";
 
-        return mine.Limits.Where(limit => limit.Key != Release && (limit.Key != Protocol || MustGo(mine, theirs)))
+        return mine.Limits.Where(limit => limit.Key != Release)
             .Select(limit => Difference(limit, theirs)).FirstOrDefault(difference => difference is not null);
     }
 
@@ -41,19 +40,9 @@ public static class HelloRules
         if (Value(mine, Release) is not { } release || Value(theirs, Release) is not { } other || other == release)
             return null;
 
-        var end = ProtocolOf(mine) == ProtocolOf(theirs) ? "they work together, for the time of an upgrade" : "only the newer one stays";
-        return $"the release is {release} here and {other} at {theirs.NodeName} at {theirs.Sender.Address}: {end}";
+        return $"the release is {release} here and {other} at {theirs.NodeName} at {theirs.Sender.Address}: "
+            + "mix releases only for the time of an upgrade";
     }
-
-    /// <summary>
-    /// With another protocol than a cluster's nobody joins it. Of two that start together only the older one goes: a host that was forgotten in an upgrade
-    /// would keep all others from starting.
-    /// </summary>
-    private static bool MustGo(HostHello mine, HostHello theirs) =>
-        mine.IsMember || theirs.IsMember || ProtocolOf(mine) < ProtocolOf(theirs);
-
-    /// <summary>Who says none is of the time of the first one.</summary>
-    private static int ProtocolOf(HostHello hello) => int.TryParse(Value(hello, Protocol), CultureInfo.InvariantCulture, out var version) ? version : 1;
 
     private static string? Value(HostHello hello, string key) => hello.Limits.FirstOrDefault(limit => limit.Key == key)?.Value;
 

@@ -31,7 +31,7 @@ public sealed class HostSerializer(ExtendedActorSystem system) : SerializerWithS
         LinkPort port => LinkHelloCodec.Encode(port),
         ViewRow row => Encode(row),
         HostHello hello => HostHelloCodec.Encode(hello),
-        PeerMessage message => PeerMessageCodec.Encode(message, ClusterProtocol.Get(system).Adopted),
+        PeerMessage message => PeerMessageCodec.Encode(message),
         _ => throw new ArgumentException($"{nameof(HostSerializer)} is not bound to {obj.GetType()}", nameof(obj)),
     };
 

@@ -7,7 +7,7 @@ namespace Checkpoint.Actors.Views;
 
 /// <summary>
 /// A host reports its release as one more role of its Akka member. Gossip then delivers it together with the membership, and ties it to
-/// one run of the host. Release 0.3 ignores roles that it does not know.
+/// one run of the host.
 /// </summary>
 public static class ReleaseRole
 {
@@ -35,6 +35,6 @@ public static class ReleaseRole
                 && int.TryParse(from, CultureInfo.InvariantCulture, out var oldest)
                 && int.TryParse(to, CultureInfo.InvariantCulture, out var newest))
                 return new(version, oldest, newest);
-        return HostRelease.Implied;
+        return new("unknown", OldestProtocol: 0, NewestProtocol: 0);
     }
 }

@@ -38,9 +38,6 @@ public enum SeedStatus
     /// <summary>The two hosts reject each other's secret or certificate.</summary>
     Refuses,
 
-    /// <summary>It runs a release that cannot form a cluster with this one, and that does not answer a hello.</summary>
-    Older,
-
     /// <summary>It uses a different journal.</summary>
     Foreign,
 

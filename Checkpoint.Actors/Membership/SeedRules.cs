@@ -29,11 +29,6 @@ public static class SeedRules
             ?? sure.Find(seed => seed is { Status: SeedStatus.Foreign, IsMember: true })) is { } decided)
             return decided.Why;
 
-        // An older host that was forgotten in an upgrade must not keep this one out of a running cluster, so the other seeds answer first.
-        if (seeds.FirstOrDefault(seed => seed.Status == SeedStatus.Older) is { } older
-            && !seeds.Any(seed => IsOwnCluster(seed) || MayStillAnswer(seed)))
-            return older.Why;
-
         // If the compatible hosts are the majority, they wait for the others to exit.
         var against = sure.FindAll(IsAgainst);
         var agreeing = 1 + seeds.Count(seed => seed.Status is SeedStatus.Same or SeedStatus.Ahead or SeedStatus.Pending);
@@ -43,7 +38,7 @@ public static class SeedRules
     /// <summary>The seed that a starting host must wait for before it may form a cluster; null if it may proceed.</summary>
     public static SeedReport? Awaited(IReadOnlyCollection<SeedReport> seeds) => seeds.Any(IsOwnCluster)
         ? null
-        : seeds.FirstOrDefault(seed => IsAgainst(seed) || seed.Status is SeedStatus.Ahead or SeedStatus.Older
+        : seeds.FirstOrDefault(seed => IsAgainst(seed) || seed.Status == SeedStatus.Ahead
                 || seed is { Status: SeedStatus.Silent or SeedStatus.Closes, IsKnown: false })
             ?? seeds.FirstOrDefault(seed => seed.Status == SeedStatus.Pending);
 
@@ -71,9 +66,6 @@ public static class SeedRules
     }
 
     private static bool IsAgainst(SeedReport seed) => seed.Status is SeedStatus.Refuses or SeedStatus.Foreign or SeedStatus.Differs;
-
-    private static bool MayStillAnswer(SeedReport seed) =>
-        seed is { Status: SeedStatus.Pending } or { Status: SeedStatus.Silent, Times: < ProbesToConfirm };
 
     /// <summary>The seed is in a live view of this journal, so this host joins it and forms no new cluster.</summary>
     private static bool IsOwnCluster(SeedReport seed) => seed is { Status: SeedStatus.Same, IsMember: true };

@@ -14,7 +14,7 @@ internal readonly ref struct PageRecord(Span<byte> bytes)
     /// <summary>The page that has a section's header.</summary>
     public const int Header = -1;
 
-    /// <summary>In protocol 5: this page of the empty id has the table's highest fencing number.</summary>
+    /// <summary>This page of the empty id has the table's highest fencing number.</summary>
     public const int Fencing = -2;
 
     public const int OverheadBytes = 14;

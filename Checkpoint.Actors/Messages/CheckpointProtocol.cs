@@ -45,7 +45,7 @@ public static class CheckpointProtocol
         CheckpointName Name, ulong Number, long Deadline, Opener Opener, CreationAttributes? Create, bool CompareRetention, IncarnationId? Reattach)
         : CheckpointCommand(Name, Number, Deadline)
     {
-        /// <summary>With <see cref="CompareRetention"/>, a retention that was set later matches too. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
+        /// <summary>With <see cref="CompareRetention"/>, a retention that was set later matches too.</summary>
         public bool TakesCurrentRetention { get; init; }
     }
 
@@ -58,7 +58,7 @@ public static class CheckpointProtocol
         /// </summary>
         public const OpenFlags SmallRetentionIsZero = (OpenFlags)0x80;
 
-        /// <summary>R6, in protocol 5: a flag of ours for the opens of a remote session.</summary>
+        /// <summary>R6: a flag of ours for the opens of a remote session.</summary>
         public const OpenFlags Remote = (OpenFlags)0x40;
 
         /// <summary>OpenSAF keeps retention times in ticks of 10 ms; its programs rely on "gone at Close" below one.</summary>

@@ -20,9 +20,6 @@ public static class ReplicaAgentProtocol
     {
         /// <summary>Chosen by the sender to match the reply.</summary>
         ulong Number { get; }
-
-        /// <summary>The host protocol that it needs. A cluster with an older one answers NOT_SUPPORTED.</summary>
-        int Protocol => HostProtocol.Oldest;
     }
 
     public interface IReply
@@ -43,29 +40,11 @@ public static class ReplicaAgentProtocol
     {
         public PastExpiration Past { get; init; }
 
-        /// <summary>It is ordered even if the checkpoint has no active replica. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
+        /// <summary>It is ordered even if the checkpoint has no active replica.</summary>
         public bool NeedsNoActive { get; init; }
 
         /// <summary>If this host is the first of the view, where Sentinel sends Redis clients, it becomes the checkpoint's primary.</summary>
         public bool WantsPrimary { get; init; }
-
-        int ICommand.Protocol => Op is ContentOp.Transaction all
-            ? all.Changes.Aggregate(ProtocolOf(all), static (protocol, change) => Math.Max(protocol, ProtocolOf(change)))
-            : HostProtocol.Oldest;
-
-        private static int ProtocolOf(ContentOp change) => change switch
-        {
-            ContentOp.Transaction { Bookkeeping.Count: > 0 } => ProtocolFor.Bookkeeping,
-            ContentOp.Transaction { Count: > ContentOp.Transaction.LargeCountMax } => ProtocolFor.LongTransactions,
-            ContentOp.Transaction { RetryTime: > 0 } => ProtocolFor.LongTransactions,
-            ContentOp.Transaction { Count: > ContentOp.Transaction.CountMax } => ProtocolFor.LargeTransactions,
-            ContentOp.Transaction { Messages.Count: > 0 } => ProtocolFor.Collections,
-            ContentOp.Patch { TruncatedSize: not null } => ProtocolFor.Compaction,
-            ContentOp.Patch patch when patch.Elements.Any(static element => !element.Range.IsWithin(RedisKeys.ValueMaxBytes)) =>
-                ProtocolFor.LargeCollections,
-            ContentOp.Patch => ProtocolFor.Collections,
-            _ => ProtocolFor.Transactions,
-        };
     }
 
     public sealed record ChangeAnswer(ulong Number, ContentResult Result) : IReply
@@ -83,10 +62,7 @@ public static class ReplicaAgentProtocol
     /// Where the bytes of a read or a list are reserved before they are made; it goes back with the answer, and holds what an Ok answer has. Where it
     /// refuses them the answer is NO_MEMORY, to a list NO_RESOURCES. Null: not counted.
     /// </param>
-    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand
-    {
-        int ICommand.Protocol => Body is QueryBody.Lookup or QueryBody.Scan ? ProtocolFor.Transactions : HostProtocol.Oldest;
-    }
+    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand;
 
     public sealed record QueryAnswer(ulong Number, QueryResult Result, Reservation? Room = null) : IReply
     {
@@ -108,10 +84,7 @@ public static class ReplicaAgentProtocol
     /// Which mirrored checkpoints have new updates in their logs, or are gone, since the last such question? Only the host's one sender may
     /// ask. Answered by <see cref="MirroredList"/>, or by <see cref="Done"/> with a refusal.
     /// </summary>
-    internal sealed record ListMirrored(ulong Number, bool WantsAll) : ICommand
-    {
-        int ICommand.Protocol => ProtocolFor.Mirrors;
-    }
+    internal sealed record ListMirrored(ulong Number, bool WantsAll) : ICommand;
 
     /// <param name="Gone">Null if all checkpoints are listed.</param>
     internal sealed record MirroredList(ulong Number, IReadOnlyDictionary<IncarnationId, long> LogEnds, IReadOnlyList<IncarnationId>? Gone) : IReply
@@ -178,8 +151,6 @@ public static class ReplicaAgentProtocol
         /// replica. In a later view it ends in TRY_AGAIN, because another run of the entity may have set one.
         /// </summary>
         public long? RestoresActiveIn { get; init; }
-
-        int ICommand.Protocol => Body is ControlBody.Raise ? ProtocolFor.RaisedLimits : HostProtocol.Oldest;
     }
 
     /// <summary>Which incarnations of this name this view has (full somewhere). Answered by <see cref="Live"/>, TRY_AGAIN before START.</summary>

@@ -12,6 +12,9 @@ public abstract record NodeExit(string Reason)
     /// </summary>
     public sealed record Removed() : NodeExit("the other hosts have removed this one from the cluster");
 
+    /// <summary>Hosts of an older release have started a view since this host checked the journal.</summary>
+    internal sealed record OlderCluster(int Protocol) : NodeExit($"other hosts run a cluster of host protocol {Protocol}");
+
     /// <summary>An actor that the host cannot work without stopped: a broken invariant, or the Replicator.</summary>
     public sealed record PartFailed(string Part) : NodeExit($"{Part} stopped");
 }

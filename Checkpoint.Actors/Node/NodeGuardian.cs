@@ -47,6 +47,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         _services = StartParts(options, clock, seed, sockets);
         Receive<GetServices>(_ => Sender.Tell(_services));
         Receive<ReplicaAgentProtocol.LeftOut>(OnLeftOut);
+        Receive<OlderClusterRuns>(older => EndFor(new NodeExit.OlderCluster(older.View.Protocol)));
         Receive<Terminated>(OnStopped);
         Receive<ClusterEvent.CurrentClusterState>(OnClusterState);
         Receive<ClusterIsSilent>(_ => EndFor(IsClusterOver ? new NodeExit.Removed() : new NodeExit.PartFailed(_stopped)));
@@ -59,7 +60,11 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
-    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.LeftOut));
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.LeftOut));
+        Context.System.EventStream.Subscribe(Self, typeof(OlderClusterRuns));
+    }
 
     private static NodeServices StartParts(NodeOptions options, TimeProvider clock, ulong seed, LinkSockets sockets)
     {

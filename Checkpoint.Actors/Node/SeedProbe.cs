@@ -5,17 +5,12 @@ using Checkpoint.Transport;
 
 namespace Checkpoint.Actors.Node;
 
-/// <summary>Asks a seed that has failed the handshake, or answered no hello, whether it is a host of an older release.</summary>
-/// <returns>Why this host cannot join it; null when it is not.</returns>
-public delegate Task<string?> OlderHostCheck(Address seed, ConnectionProbe probe, CancellationToken stop);
-
 /// <summary>Probes one seed: first whether the two hosts accept each other's connections, then whether they share a journal.</summary>
 /// <param name="own">This host's hello, without the cluster id.</param>
 /// <param name="cluster">The cluster id, if known.</param>
 /// <param name="ownAnswer">This host's own current answer.</param>
 internal sealed class SeedProbe(
-    ActorSystem system, ISeedJournal journal, HostHello own, OlderHostCheck older,
-    Func<Guid> cluster, Func<SeedAnswer> ownAnswer, Action<string> warn)
+    ActorSystem system, ISeedJournal journal, HostHello own, Func<Guid> cluster, Func<SeedAnswer> ownAnswer, Action<string> warn)
 {
     private const string Advice =
         "Give all hosts of a cluster the same checkpoint.journal, and the same checkpoint.secret-file or certificates of one authority (checkpoint.tls). "
@@ -26,11 +21,6 @@ internal sealed class SeedProbe(
     {
         var probe = await SocketTransport.Of(system)!.ProbeAsync(seed.Host!, seed.Port!.Value, SeedHellos.AnswerPatience, stop);
         var address = AddressOf(seed);
-
-        // The seed logs that question as a wrong secret, so a host in a view spares it a seed that is merely silent.
-        var mayBeOlder = probe.Outcome != ProbeOutcome.Admitted && (probe.Outcome != ProbeOutcome.Silent || ownAnswer().View == 0);
-        if (mayBeOlder && await older(seed, probe, stop) is { } refusal)
-            return new(address, SeedStatus.Older, refusal);
         return probe.Outcome switch
         {
             ProbeOutcome.Absent => new(address, SeedStatus.Absent, probe.Reason),
@@ -52,8 +42,6 @@ internal sealed class SeedProbe(
                 await journal.WriteStartupRowAsync(stop); // A failover of the database may have lost the row.
             if (await SeedHellos.AskAsync(system, seed, own with { Cluster = cluster(), AsksSeed = true }, stop) is { } theirs)
                 return theirs.Sender == own.Sender ? null : Classify(theirs, await journal.ViewsAsync(stop));
-            if (await older(seed, new ConnectionProbe(ProbeOutcome.Admitted), stop) is { } refusal)
-                return new(AddressOf(seed), SeedStatus.Older, refusal);
             probed = Silent(AddressOf(seed));
         }
 

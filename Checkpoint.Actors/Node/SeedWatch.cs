@@ -37,12 +37,12 @@ public sealed class SeedWatch
 
     /// <param name="seeds">Without this host.</param>
     /// <param name="own">This host's hello, without the cluster id.</param>
-    public SeedWatch(ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, HostHello own, OlderHostCheck older, TimeProvider clock)
+    public SeedWatch(ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, HostHello own, TimeProvider clock)
     {
         (_system, _journal, _own, _clock, _started) = (system, journal, own, clock, AisTime.Now(clock));
         _reports = seeds.Distinct().ToDictionary(seed => seed, seed => new SeedReport(HostIds.Of(seed), SeedStatus.Pending));
         _suspension = new Suspension(system, own, clock);
-        _probe = new SeedProbe(system, journal, own, older, () => _view?.Cluster ?? _cluster, () => OwnAnswer(sharesJournal: true), Warn);
+        _probe = new SeedProbe(system, journal, own, () => _view?.Cluster ?? _cluster, () => OwnAnswer(sharesJournal: true), Warn);
     }
 
     /// <summary>What this host answers for <see cref="HostHello.ContentBytes"/>.</summary>
@@ -144,8 +144,7 @@ public sealed class SeedWatch
     private async Task<SeedReport?> ProbeOnceAsync(Address seed, SeedReport before, CancellationToken stop)
     {
         var probed = await _probe.ProbeAsync(seed, stop);
-        if (probed.Status is SeedStatus.Absent or SeedStatus.Older
-            || (probed.Status == SeedStatus.Refuses && !_hasStartupRow.Task.IsCompleted))
+        if (probed.Status == SeedStatus.Absent || (probed.Status == SeedStatus.Refuses && !_hasStartupRow.Task.IsCompleted))
             return probed;
         if (probed.Status == SeedStatus.Pending && before.Status == SeedStatus.Absent)
             Take(seed, probed);

@@ -14,7 +14,7 @@ internal static class SectionHeader
 
     private const byte OwnedBit = 0x10;
 
-    /// <summary>In protocol 5: a <see cref="SectionTag"/> follows the state.</summary>
+    /// <summary>A <see cref="SectionTag"/> follows the state.</summary>
     private const byte TaggedBit = 0x20;
 
     /// <param name="buffer">Has room for a tag; used unless there is an owner.</param>

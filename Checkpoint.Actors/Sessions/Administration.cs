@@ -39,7 +39,6 @@ public sealed class Administration : ReceiveActor
         Receive<Probed>(OnProbed);
         Receive<Done>(done => Finish(done.Status, done.Reason, done.Body));
         Receive<PeerMessage.DrainRefused>(refused => Finish(AisStatus.BadOperation, refused.Reason));
-        Receive<PeerMessage.MissingReport>(CheckDrainHere);
         Receive<ClusterEvent.MemberRemoved>(
             gone => MemberHost.Of(gone.Member.UniqueAddress) == _draining, _ => Finish(AisStatus.Ok));
         Receive<TooLate>(_ => Finish(AisStatus.Timeout, "no answer within the deadline"));
@@ -224,12 +223,6 @@ public sealed class Administration : ReceiveActor
 
     private void CloseUnused(CheckpointName name)
     {
-        if (ClusterProtocol.Get(Context.System).Adopted < ProtocolFor.RedisExports)
-        {
-            Finish(AisStatus.NotSupported, "this needs host protocol 6");
-            return;
-        }
-
         UnusedCloser()(name);
         Finish(AisStatus.Ok);
     }
@@ -263,16 +256,6 @@ public sealed class Administration : ReceiveActor
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberRemoved));
         Context.ActorSelection(MemberHost.RegistryPath(member.Address))
             .Tell(isForced ? new NodeProtocol.DrainNode(_order.Number) : new PeerMessage.DrainIfSafe(_setup.Node.Self, _setup.Node.NodeName));
-    }
-
-    /// <summary>The host is of a release that makes no such check. So this host checks for it, by its own view.</summary>
-    private void CheckDrainHere(PeerMessage.MissingReport answer)
-    {
-        var refusal = LastReplicas.Of(_status!, _draining!, answer.NodeName, _status!.Unheard.ToDictionary(host => host, LastReplicas.NoAnswer));
-        if (refusal is null)
-            Sender.Tell(new NodeProtocol.DrainNode(_order.Number));
-        else
-            Finish(AisStatus.BadOperation, refusal);
     }
 
     /// <summary>One that is missing already has left: nobody is to miss it any more.</summary>

@@ -46,7 +46,7 @@ internal static class LeaveCheck
             if (answer.Sender != peer)
                 return (peer, $"{answer.NodeName} has restarted");
 
-            // An older host does not say that it leaves; gossip may.
+            // A host that Akka has downed does not know yet that it leaves.
             var isLeaving = answer.IsLeaving || cluster.State.Members.Any(member =>
                 MemberHost.Of(member.UniqueAddress) == peer && member.Status is MemberStatus.Leaving or MemberStatus.Exiting or MemberStatus.Down);
             return (peer, isLeaving ? $"{answer.NodeName} is leaving too" : null);

@@ -65,8 +65,7 @@ public sealed class Session : ReceiveActor
             ClientName = setup.Client,
             IsCLibrary = setup is { KnowsOtherHosts: false, Link.RepeatsChanges: false },
             WantsPrimary = setup.Link?.WantsPrimary == true,
-            HasRemoteReplicas = () => setup.IsRemote && setup.Node.Machine?.Protocol >= ProtocolFor.RemoteSessions,
-            HasVendorRules = () => setup.Node.Machine?.Protocol >= ProtocolFor.VendorRules,
+            HasRemoteReplicas = setup.IsRemote,
             RaisedAttributes = incarnation => setup.Node.Machine?.RaisedLimits.Of(incarnation),
         };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);
@@ -387,7 +386,7 @@ public sealed class Session : ReceiveActor
                 Self.Tell(unfinished.Reply);
                 break;
             case SessionEffect.ToEntity ask:
-                _setup.Node.Checkpoints.Tell(ForProtocol(ask.Command) with { Asker = _setup.Id }, Self);
+                _setup.Node.Checkpoints.Tell(ask.Command with { Asker = _setup.Id }, Self);
                 break;
             case SessionEffect.Present present:
                 _setup.Openers.Set(present.Name, present.Open);
@@ -440,12 +439,6 @@ public sealed class Session : ReceiveActor
     private void Compare(SessionProtocol.CompareReplicas compare, SessionEffect.Administer order, IActorRef self) =>
         Context.ActorOf(Comparison.ReplicaComparison.Props(
             _setup.Node, compare.Incarnation, order.Deadline, (status, reason, body) => self.Tell(new Administration.Done(order.Number, status, reason, body))));
-
-    /// <summary>An entity on a host of release 0.3 would find that the attributes of openais 0.70 differ from equal plain ones.</summary>
-    private CheckpointCommand ForProtocol(CheckpointCommand command) =>
-        command is CheckpointProtocol.Open { Create: { IsOpenAis070: true } wanted } open && _setup.Node.Machine?.Protocol < ProtocolFor.OpenAis070Attributes
-            ? open with { Create = wanted.AsDeclared() }
-            : command;
 
     private void Answered(SessionProtocol.Answer answer, CallOrigin call, SessionNow now)
     {

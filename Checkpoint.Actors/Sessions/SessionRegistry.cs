@@ -134,7 +134,7 @@ public sealed class SessionRegistry : ReceiveActor
         if (_sessions.Count >= _settings.Limits.SessionsMax)
             return new(AisStatus.NoResources, $"{_sessions.Count} clients, at most {_settings.Limits.SessionsMax} a host");
 
-        if (hello.Relay is not null && RefuseRelay(hello.Relay, link) is { } refusal)
+        if (hello.Relay is not null && RefuseRelay(link) is { } refusal)
             return refusal;
         var id = SessionId.New(isRelayed: hello.Relay is not null);
         welcome = _settings.Limits.Welcome(id, _node.NodeName, _node.Self, hello.Profile, isLocal: link is { IsRemote: false });
@@ -159,16 +159,11 @@ public sealed class SessionRegistry : ReceiveActor
         return null;
     }
 
-    private SessionProtocol.Farewell? RefuseRelay(SessionProtocol.RelayHello relay, IClientLink? link)
+    private SessionProtocol.Farewell? RefuseRelay(IClientLink? link)
     {
         if (link is not { IsRemote: true })
             return new(AisStatus.InvalidParam, "a relay must connect over TCP");
-        if (_node.Machine is not { HasLease: true } machine)
-            return new(AisStatus.TryAgain, "it does not serve");
-        var (kind, needed) = relay.Member is null ? ("relays", ProtocolFor.RemoteSessions) : ("member relays", ProtocolFor.MemberRelays);
-        return machine.Protocol >= needed ? null : new(
-            AisStatus.NotSupported,
-            $"{kind} need host protocol {needed}, and the cluster uses {machine.Protocol}: upgrade every host, then run 'checkpoint upgrade' on one");
+        return _node.Machine is { HasLease: true } ? null : new(AisStatus.TryAgain, "it does not serve");
     }
 
     private void Count()

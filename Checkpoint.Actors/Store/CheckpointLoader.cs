@@ -51,9 +51,9 @@ internal sealed class CheckpointLoader(ContentMemory memory)
         var (_, kind, index) = StoreFormat.PlaceOf(key);
         if (kind == RowKind.Slice)
         {
-            var (part, slice) = Math.DivRem(index, StoreFormat.SlicesMax);
+            var part = index / StoreFormat.SlicesMax;
             TakePages(part, value);
-            Rows!.OnSliceLoaded(part, slice, checksum);
+            Rows!.OnSliceLoaded(part, checksum);
         }
         else if (kind == RowKind.WholePart)
         {

@@ -65,26 +65,17 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         return new(due, [.. _changed.Take(PartRewrites.OldestMax).Select(part => part.Number)]);
     }
 
-    /// <param name="usesChangeRows">The store has format 3.</param>
-    public void Write(StoreTransaction to, CheckpointDelta change, long view, bool usesChangeRows)
+    public void Write(StoreTransaction to, CheckpointDelta change, long view)
     {
         if (_parts.Count > change.PartCount)
             DeleteParts(to, change.PartCount);
         to.OnCommit(() => Resize(change.PartCount));
 
         var parts = change.Parts.Where(part => part.Number < change.PartCount).OrderBy(part => part.Number).ToList();
-        var firstNeeded = _firstChangeRow;
-        if (usesChangeRows)
-        {
-            var differing = change.PartCount == _parts.Count ? parts.FindAll(part => !IsAsLoaded(part, to.Row)) : parts;
-            var whole = WriteChanges(to, differing);
-            whole.ForEach(part => WriteWhole(to, part, isMerged: change.PartCount < _parts.Count));
-            firstNeeded = DeleteChangeRows(to, [.. whole.Select(part => part.Number)], change.PartCount);
-        }
-        else
-        {
-            parts.ForEach(part => WriteSlices(to, part));
-        }
+        var differing = change.PartCount == _parts.Count ? parts.FindAll(part => !IsAsLoaded(part, to.Row)) : parts;
+        var whole = WriteChanges(to, differing);
+        whole.ForEach(part => WriteWhole(to, part, isMerged: change.PartCount < _parts.Count));
+        var firstNeeded = DeleteChangeRows(to, [.. whole.Select(part => part.Number)], change.PartCount);
 
         to.Row.Clear();
         StoreFormat.Write(to.Row, change, view, firstNeeded);
@@ -126,8 +117,7 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         _parts.RemoveRange(parts, _parts.Count - parts);
     }
 
-    public void OnSliceLoaded(int part, int slice, ulong rowChecksum) =>
-        _parts[part].Slices = SliceRows.With(_parts[part].Slices, slice, rowChecksum);
+    public void OnSliceLoaded(int part, ulong rowChecksum) => _parts[part].Slices = [.. _parts[part].Slices, rowChecksum];
 
     /// <summary>A whole part was loaded or committed.</summary>
     public void OnWhole(int part, ulong rowChecksum, long appliesFrom)
@@ -180,7 +170,7 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         }
     }
 
-    public static void RequireInMap(PartSnapshot part, bool wasRead)
+    private static void RequireInMap(PartSnapshot part, bool wasRead)
     {
         if (!wasRead)
             throw new IOException($"part {part.Number} of a checkpoint has left the section map");
@@ -295,12 +285,6 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         return firstNeeded;
     }
 
-    private void WriteSlices(StoreTransaction to, PartSnapshot part)
-    {
-        var after = SliceRows.Write(to, number, part, _parts.ElementAtOrDefault(part.Number)?.Slices ?? []);
-        to.OnCommit(() => _parts[part.Number].Slices = after);
-    }
-
     private void SetBytes(Part part, int bytes)
     {
         _contentBytes += bytes - part.Bytes;
@@ -321,7 +305,7 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
         /// <summary>0 until its first commit since the load.</summary>
         public int Bytes { get; set; }
 
-        /// <summary>The checksums of its slices; 0 where a slice has no row.</summary>
+        /// <summary>The checksums of the slices that it was loaded from.</summary>
         public ulong[] Slices { get; set; } = [];
 
         /// <summary>The checksum of its one row; 0 while it is stored in slices.</summary>

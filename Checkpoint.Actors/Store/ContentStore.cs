@@ -22,8 +22,6 @@ public sealed class ContentStore(IStoreRows rows)
 
     private readonly StoreTransaction _transaction = new(rows);
     private long _lastNumber;
-    private bool _isOfProtocol8;
-    private bool _hasRaisedLimits;
 
     /// <value>The number of the last commit; 0 if there was none.</value>
     public long Commits { get; private set; }
@@ -60,8 +58,6 @@ public sealed class ContentStore(IStoreRows rows)
         }
 
         Commits = header?.Commit ?? 0;
-        _isOfProtocol8 = header?.Version >= StoreFormat.VersionOfProtocol8;
-        _hasRaisedLimits = header?.Version >= StoreFormat.VersionWithRaisedLimits;
         return header is null ? null : new(header.Metadata, header.Cluster, loader.Checkpoints);
 
         void Take(long key, ReadOnlySpan<byte> sealedValue)
@@ -103,8 +99,6 @@ public sealed class ContentStore(IStoreRows rows)
     {
         if (batch.IsTest)
             RequireRoomToCatchUp();
-        _isOfProtocol8 |= batch.Protocol >= ProtocolFor.ChangeRows;
-        _hasRaisedLimits |= batch.Checkpoints.Any(change => change.State.Raised is not null);
         try
         {
             if (batch.IsRewrite)
@@ -171,51 +165,36 @@ public sealed class ContentStore(IStoreRows rows)
 
     private void Write(WriteBatch batch)
     {
-        var leavesGarbage = Delete(batch);
+        Delete(batch);
         foreach (var change in batch.Checkpoints)
         {
             var entry = _entries.GetValueOrDefault(change.State.Incarnation) ?? new CheckpointRows(++_lastNumber);
-            entry.Write(_transaction, change, batch.Metadata.WrittenInView, usesChangeRows: _isOfProtocol8);
+            entry.Write(_transaction, change, batch.Metadata.WrittenInView);
             _transaction.OnCommit(() => _entries[change.State.Incarnation] = entry);
         }
 
-        var version = VersionFor(leavesGarbage || _garbage.Count > 0);
         var header = _transaction.Row;
         header.Clear();
-        StoreFormat.Write(header, new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _transaction.Sum, version));
+        StoreFormat.Write(header, new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _transaction.Sum, StoreFormat.Version));
         StoreFormat.Seal(StoreFormat.HeaderKey, header);
         rows.Put(StoreFormat.HeaderKey, header.Written.Span);
     }
 
-    /// <returns>Whether it has left rows to <see cref="Reclaim"/>.</returns>
-    private bool Delete(WriteBatch batch)
+    /// <summary>It may leave rows to <see cref="Reclaim"/>.</summary>
+    private void Delete(WriteBatch batch)
     {
-        var leavesGarbage = false;
         var parts = 0;
         foreach (var id in batch.Deleted.Where(_entries.ContainsKey))
         {
             var entry = _entries[id];
             var keys = entry.Keys.Order().ToList();
             parts += keys.Count;
-            var isDeferred = batch.Protocol >= StoreFormat.GarbageProtocol && keys.Count > 1 && parts > PartsPerStep;
+            var isDeferred = keys.Count > 1 && parts > PartsPerStep;
             var first = StoreFormat.KeyOf(entry.Number);
             _transaction.Delete(first, isDeferred ? first : StoreFormat.KeyOf(entry.Number + 1) - 1, entry.Checksums);
-            leavesGarbage |= isDeferred;
             if (isDeferred)
                 _transaction.OnCommit(() => _garbage.AddRange(keys));
             _transaction.OnCommit(() => _entries.Remove(id));
         }
-
-        return leavesGarbage;
-    }
-
-    /// <summary>It is the oldest one that fits, so that a host can go back to its earlier release.</summary>
-    private ushort VersionFor(bool hasGarbage)
-    {
-        if (_hasRaisedLimits)
-            return StoreFormat.VersionWithRaisedLimits;
-        if (_isOfProtocol8)
-            return StoreFormat.VersionOfProtocol8;
-        return hasGarbage ? StoreFormat.VersionWithGarbage : StoreFormat.Version;
     }
 }

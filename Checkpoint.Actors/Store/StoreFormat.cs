@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
-using System.Numerics;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Store;
@@ -8,26 +7,19 @@ namespace Checkpoint.Actors.Store;
 /// <summary>
 /// The keys and values of a store's rows (docs/WIRE.md, "The content store").
 /// <code>
-///   0: header | n * 2^24: checkpoint n | n * 2^24 + 1 + 64 * part + slice: the pages of one slice of one part
-///   from format 3 on also:  n * 2^24 + 2^23 + 1 + part: a whole part | n * 2^24 + 3 * 2^22 + number % 2^22: a change row
+///   0: header | n * 2^24: checkpoint n
+///   n * 2^24 + 2^23 + 1 + part: a whole part | n * 2^24 + 3 * 2^22 + number % 2^22: a change row
+///   n * 2^24 + 1 + 64 * part + slice: one slice of a part, as the formats 1 and 2 wrote it. It stays until the part is written whole.
 /// </code>
 /// Each value ends in a checksum that is seeded with its key. The header has the sum of all others.
 /// </summary>
 internal static class StoreFormat
 {
-    public const ushort Version = 1;
+    /// <summary>The format that every commit writes. Each earlier one is a subset of it.</summary>
+    public const ushort Version = 4;
 
-    /// <summary>The same, with parts of deleted checkpoints, which are not in the sum. Written only while there are such parts.</summary>
+    /// <summary>From this format on, a store may have parts of deleted checkpoints, which are not in the sum.</summary>
     public const ushort VersionWithGarbage = 2;
-
-    /// <summary>It may also have large sections, whole parts and change rows. A store gets it with host protocol 8, and keeps it.</summary>
-    public const ushort VersionOfProtocol8 = 3;
-
-    /// <summary>A checkpoint's row may also have raised limits. A store gets it with the first such row, and keeps it.</summary>
-    public const ushort VersionWithRaisedLimits = 4;
-
-    /// <summary>The host protocol that <see cref="VersionWithGarbage"/> needs.</summary>
-    public const int GarbageProtocol = 5;
 
     public const long HeaderKey = 0;
     public const int SlicesMax = 64;
@@ -38,9 +30,6 @@ internal static class StoreFormat
     private const int FirstWholePart = (1 << 23) + 1;
     private const int FirstChangeRow = 3 << 22;
     private const int CheckpointShift = 24;
-
-    /// <summary>The upper bound of the mean row size. A change of one small section rewrites one such row.</summary>
-    private const int SliceBytes = 1536;
 
     public static long KeyOf(long checkpoint) => checkpoint << CheckpointShift;
 
@@ -63,12 +52,6 @@ internal static class StoreFormat
             _ => (checkpoint, RowKind.Changes, within - FirstChangeRow),
         };
     }
-
-    /// <summary>A power of two. Readers do not depend on it, nor on <see cref="SliceOf"/>.</summary>
-    public static int SlicesFor(int partBytes) => (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp((partBytes + SliceBytes - 1) / SliceBytes, 1, SlicesMax));
-
-    /// <summary>Uses the high bits of a product, because the records of a part agree in the low bits of their hashes.</summary>
-    public static int SliceOf(uint hash, int slices) => (int)(((ulong)unchecked(hash * 0x9E3779B1u) * (uint)slices) >> 32);
 
     /// <summary>Appends the checksum, which is never 0.</summary>
     public static ulong Seal(long key, WireWriter value)
@@ -105,8 +88,8 @@ internal static class StoreFormat
     {
         var from = new WireReader(value.ToArray());
         var version = from.U16();
-        if (version is < Version or > VersionWithRaisedLimits)
-            throw new NotSupportedException($"it has format {version}, and this release reads {Version} to {VersionWithRaisedLimits}");
+        if (version is 0 or > Version)
+            throw new NotSupportedException($"it has format {version}, and this release reads 1 to {Version}");
         var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
         var (written, completeIn, commit) = (from.I64(), from.I64(), from.I64());
         return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64(), version);

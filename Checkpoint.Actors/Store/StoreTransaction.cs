@@ -10,12 +10,10 @@ internal sealed class StoreTransaction(IStoreRows rows)
     /// <summary>Of all rows but the header, with the changes so far.</summary>
     public ulong Sum { get; set; }
 
-    /// <summary>This buffer and the next two serve all commits.</summary>
+    /// <summary>This buffer and the next one serve all commits.</summary>
     public WireWriter Row { get; } = new();
 
     public WireWriter ChangeRow { get; } = new();
-
-    public WireWriter[] Slices { get; } = [.. Enumerable.Range(0, StoreFormat.SlicesMax).Select(_ => new WireWriter())];
 
     /// <param name="commit">Writes the rows and commits them. If it throws, nothing in memory has changed either.</param>
     public void Run(Action commit)

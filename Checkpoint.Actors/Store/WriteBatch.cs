@@ -10,9 +10,6 @@ namespace Checkpoint.Actors.Store;
 public sealed record WriteBatch(
     StoreMetadata Metadata, Guid Cluster, IReadOnlyList<CheckpointDelta> Checkpoints, IReadOnlyList<IncarnationId> Deleted)
 {
-    /// <summary>The cluster's, which decides what the store may contain.</summary>
-    public int Protocol { get; init; } = HostProtocol.Oldest;
-
     /// <summary>It has every checkpoint in full, and replaces a store that was damaged while its host ran.</summary>
     public bool IsRewrite { get; init; }
 

@@ -4,7 +4,6 @@ using Akka.Actor.Setup;
 using Akka.Configuration;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Views;
-using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Protocol;
@@ -38,10 +37,6 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
             var transport = SocketTransport.Of(system)!;
             var seeds = configuration.Seeds.Where(seed => !seed.Equals(self)).ToList();
             var faults = await Task.WhenAll(seeds.Select(seed => Task.Run(() => Connect(transport, seed))));
-            var older = new OlderHosts(system, configuration.Options.HasHandshake, clock);
-            var failed = seeds.Where((_, index) => faults[index] is not null || !configuration.Options.HasHandshake);
-            if ((await Task.WhenAll(failed.Select(seed => older.RefusalAsync(seed, CancellationToken.None)))).OfType<string>().FirstOrDefault() is { } refusal)
-                return [new(refusal, "upgrade all hosts together")];
             var reached = seeds.Where((_, index) => faults[index] is null).ToList();
             return [.. faults.OfType<Finding>(), .. reached.Count == 0 ? [] : await AskAsync(system, reached)];
         }
@@ -103,7 +98,13 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
         {
             var question = HostHellos.Own(system, configuration);
             answers = [.. (await Task.WhenAll(seeds.Select(seed => SeedHellos.AskAsync(system, seed, question, late.Token)))).OfType<HostHello>()];
-            own = await HostHellos.OwnAsync(system, configuration, clock, late.Token); // After them: one may have written the first view just now.
+
+            // The journal is read after them, because one of them may have written the first view just now.
+            var views = await JournalViews.ReadAsync(system, configuration.Node.Agent.JournalTimeout, clock, late.Token);
+            var newest = views is [.., var last] ? last : null;
+            if (await new JoinChecks(system, configuration, newest, clock).FindOlderClusterAsync(late.Token) is { } older)
+                return [new(older, JoinChecks.OlderClusterAdvice)];
+            own = question with { Cluster = newest?.Cluster ?? Guid.Empty };
         }
         catch (NewerProtocolException e)
         {

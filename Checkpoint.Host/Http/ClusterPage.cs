@@ -29,7 +29,7 @@ public static class ClusterPage
             agent.Serving,
             View = agent.ViewNumber,
             agent.JournalAway,
-            AsksHosts = agent.Hosts.Protocol >= ProtocolFor.HostSummaries,
+            AsksHosts = true, // The page of a host of 0.9 also reads this report, and advises an upgrade without this field.
             agent.Hosts.Protocol,
             PossibleProtocol = agent.Hosts.PossibleProtocol(missing.Count),
             Hosts = addresses.Select(address => new

@@ -6,7 +6,6 @@ using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Node;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Views;
-using Checkpoint.Host.Compatibility;
 using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Journal;
@@ -40,7 +39,6 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
 
     private readonly HostStore _store = new(configuration, system.Log, clock);
     private readonly HostOptions _options = configuration.Options;
-    private readonly OlderHosts _older = new(system, configuration.Options.HasHandshake, clock);
     private CheckpointNode? _joined;
     private GatewayServer? _gateway;
     private RedisEndpoint? _redis;
@@ -69,13 +67,13 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
 
         var journal = new SeedJournal(system, address, configuration.Node.Agent.JournalTimeout, clock);
         var seeds = new SeedWatch(
-            system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), _older.RefusalAsync, clock)
+            system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), clock)
         {
             ContentBytes = () => state.Node?.Services.Machine?.ContentBytes ?? 0,
         };
         _redis = _options.Redis is { } redis ? new(system, redis) : null;
         _ = WatchAsync(seeds);
-        var prepared = PrepareAsync(seeds, journal, address, waiting.Token);
+        var prepared = PrepareAsync(seeds, address, waiting.Token);
         var health = configuration.Node.Machine.Health with { Departures = departures.Current };
         if (health.Wait > 0)
             await BeginProbationAsync(Task.WhenAny(prepared, seeds.Refused), limit);
@@ -145,6 +143,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         if (state.AwaitsStores)
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
         var checks = new JoinChecks(system, configuration, newest, clock);
+        await Within("asked the hosts of an older protocol", checks.RefuseOlderClusterAsync(waiting), waiting);
         await Within("asked the cluster for its size", checks.RefuseIfTooSmallAsync(waiting), waiting);
         var store = await _store.OpenAsync(newest, HostIds.Of(Cluster.Get(system).SelfUniqueAddress), checks);
         if (store is not { Contents.Metadata.WrittenInView: > 0 })
@@ -192,12 +191,11 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     }
 
     /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
-    private async Task<LossDetector> PrepareAsync(SeedWatch seeds, SeedJournal journal, string address, CancellationToken waiting)
+    private async Task<LossDetector> PrepareAsync(SeedWatch seeds, string address, CancellationToken waiting)
     {
         foreach (var plugin in HostConfiguration.JournalPlugins)
             await WarmUpAsync(plugin, address, waiting);
         await Within("read the journal's views", seeds.AnswerAsync(state.Http, _redis?.Announced, waiting), waiting);
-        await Within("looked for hosts of an older release", RefuseOlderViewAsync(journal, waiting), waiting);
         await Within("finished its warm-up", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
         var losses = await LossDetector.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);
         try
@@ -209,18 +207,6 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         {
             throw new StartFailedException($"it has not found out within {Limit} that it may start{(seeds.Waits.Length > 0 ? $": {seeds.Waits}" : "")}", e);
         }
-    }
-
-    /// <summary>A view without a cluster identity was written by the first release. Its hosts may still run, and need not be among the seeds.</summary>
-    private async Task RefuseOlderViewAsync(SeedJournal journal, CancellationToken waiting)
-    {
-        if (await journal.ViewsAsync(waiting) is not [.., var newest] || newest.Cluster != Guid.Empty)
-            return;
-
-        var self = Cluster.Get(system).SelfAddress;
-        var others = newest.Hosts.Select(host => HostIds.AddressOf(host, self)).Except([self, .. configuration.Seeds]);
-        if ((await Task.WhenAll(others.Select(other => _older.RefusalAsync(other, waiting)))).OfType<string>().FirstOrDefault() is { } refusal)
-            throw new StartFailedException(refusal, ExitCode.BadConfiguration);
     }
 
     private async Task WatchAsync(SeedWatch seeds)
@@ -286,6 +272,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             return;
         if (node.Exit.IsCompleted && await node.Exit is NodeExit.PartFailed failed)
             throw new StartFailedException(failed.Reason, ExitCode.Failed);
+        if (node.Exit.IsCompleted && await node.Exit is NodeExit.OlderCluster older)
+            throw new StartAgainException(older.Reason); // The checks of the next start name the step to take.
         if (!joining.Stranded.IsCompleted && !node.Exit.IsCompleted && CoordinatedShutdown.Get(system).ShutdownReason is not CoordinatedShutdown.ClusterDowningReason)
             throw new StartFailedException("it ended before it had come into a view that serves");
         if (!joining.Stranded.IsCompleted)

@@ -12,6 +12,10 @@ namespace Checkpoint.Host.Lifecycle;
 /// <summary>What a starting host asks the hosts of the journal's newest view, which need not be among its seeds.</summary>
 internal sealed class JoinChecks(ActorSystem system, HostConfiguration configuration, View? newest, TimeProvider clock)
 {
+    /// <summary>The upgrade needs <c>--force</c>, because this host is missing from the cluster.</summary>
+    public const string OlderClusterAdvice = "If all other hosts run 0.9, run 'checkpoint upgrade --force' there. "
+        + "Otherwise stop all hosts, and install this release on each. Before you stop them, export what no store has";
+
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Address _self = Cluster.Get(system).SelfAddress;
@@ -50,6 +54,27 @@ internal sealed class JoinChecks(ActorSystem system, HostConfiguration configura
             + $"{string.Join(", ", Others.Select(host => host.Address))}. Give each cluster its own; or, to join that one, use its secret or "
             + "certificates",
             ExitCode.BadConfiguration);
+    }
+
+    /// <summary>Call it before the store is opened, which the release of the other hosts may not be able to read afterwards.</summary>
+    /// <exception cref="StartFailedException">The view's hosts run, with a protocol that this release does not speak.</exception>
+    public async Task RefuseOlderClusterAsync(CancellationToken cancel)
+    {
+        if (await FindOlderClusterAsync(cancel) is { } older)
+            throw new StartFailedException($"{older}. {OlderClusterAdvice}", ExitCode.BadConfiguration);
+    }
+
+    /// <summary>A new process at the address of one of the view's hosts has another uid, and is no part of that cluster.</summary>
+    /// <returns>Null unless the view's protocol is too old for this release, and one of its hosts answers.</returns>
+    public async Task<string?> FindOlderClusterAsync(CancellationToken cancel)
+    {
+        if (newest is not { Protocol: < HostProtocol.Oldest })
+            return null;
+        var question = HostHellos.Own(system, configuration);
+        var answers = await Task.WhenAll(Others.Select(host => AskAsync(host, question, cancel)));
+        return answers.OfType<HostHello>().FirstOrDefault(hello => newest.Contains(hello.Sender)) is { } running
+            ? $"{running.NodeName} runs a cluster of host protocol {newest.Protocol}, and this release needs {HostProtocol.Oldest}"
+            : null;
     }
 
     /// <exception cref="StartFailedException">This host could not hold the content, so no write would succeed once it had joined.</exception>

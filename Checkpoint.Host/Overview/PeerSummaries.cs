@@ -23,11 +23,11 @@ public sealed class PeerSummaries(TimeProvider clock)
     private readonly Lock _gate = new();
     private Dictionary<HostId, Peer> _peers = [];
 
-    /// <summary>Before the upgrade it asks nobody, and nor does it after the host has left, when Akka would log the send as an error.</summary>
+    /// <summary>It asks nobody after the host has left, when Akka would log the send as an error.</summary>
     public IReadOnlyList<Row> Learn(CheckpointNode node, IEnumerable<HostId> view)
     {
         var cluster = Cluster.Get(node.System);
-        if (cluster.IsTerminated || ClusterProtocol.Get(node.System).Adopted < ProtocolFor.HostSummaries)
+        if (cluster.IsTerminated)
             return [];
         return Learn(view.Where(host => host != node.Services.Self), host => node.System
             .ActorSelection($"{HostIds.AddressOf(host, cluster.SelfAddress)}/user/{SummaryActor.Name}")

@@ -12,8 +12,7 @@ internal sealed class SummaryActor : ReceiveActor
 
     public SummaryActor(HostState state) => ReceiveAsync<PeerMessage.SummaryQuery>(async _ =>
     {
-        // The asker may have adopted an upgrade first. It will ask again.
-        if (state.Node is not { Services: var node } || ClusterProtocol.Get(Context.System).Adopted < ProtocolFor.HostSummaries)
+        if (state.Node is not { Services: var node })
             return;
 
         // It has a thread of its own, because it blocks for a second if the agent hangs.

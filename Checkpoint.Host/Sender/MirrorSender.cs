@@ -68,8 +68,6 @@ internal sealed class MirrorSender(CheckpointNode node, HostConfiguration config
             throw new CheckpointException(AisStatus.InvalidParam, $"a mirror needs a node name, a host name and {PartKey.Buckets} digests");
         if (Services.Machine!.ServingView is not { } view || !node.Filled.IsCompleted || IsLeaving || _next is not null)
             throw new CheckpointException(AisStatus.TryAgain, "the host is not ready");
-        if (view.Protocol < ProtocolFor.Mirrors)
-            throw new CheckpointException(AisStatus.NotSupported, "the cluster's protocol is too old: upgrade every host, then run 'checkpoint upgrade'");
         RequireProtocolOf(join);
         if (join.Cluster != Guid.Empty && join.Cluster != view.Cluster)
             throw new CheckpointException(AisStatus.Exist, $"the host is of cluster {view.Cluster}, and the copy of {join.Cluster}");

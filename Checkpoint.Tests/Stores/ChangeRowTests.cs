@@ -19,7 +19,6 @@ public sealed class ChangeRowTests
     private Random _random = new(0);
     private SectionTable _table;
     private ContentStore _store;
-    private int _protocol = ProtocolFor.ChangeRows;
     private long _committed = -1;
 
     public ChangeRowTests()
@@ -30,7 +29,7 @@ public sealed class ChangeRowTests
 
     private List<long> ChangeKeys => [.. _disk.Rows.Keys.Where(key => StoreFormat.PlaceOf(key).Kind == RowKind.Changes)];
 
-    [Theory(DisplayName = "D1: after each commit the store loads as the table, through an upgrade, splits, merges, transfers, restarts and failures")]
+    [Theory(DisplayName = "D1: each commit loads as the table, through slices, splits, merges, transfers, restarts and failures")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -39,11 +38,13 @@ public sealed class ChangeRowTests
     public void Follows_the_table(int seed)
     {
         _random = new(seed);
+        for (var count = 0; count < 150; count++)
+            ChangeAtRandom(grows: true);
+        RestartFromSlices();
         var stored = "";
         List<(int Parts, int ChangeRows)> seen = [];
         for (var round = 0; round < 400; round++)
         {
-            _protocol = round < 30 ? ProtocolFor.ChangeRows - 1 : ProtocolFor.ChangeRows;
             for (var count = _random.Next(12); count > 0; count--)
                 ChangeAtRandom(grows: round % 200 < 100);
             if (_random.Next(50) == 0)
@@ -58,7 +59,6 @@ public sealed class ChangeRowTests
                 Restart();
         }
 
-        Assert.All(seen[..30], round => Assert.Equal(0, round.ChangeRows));
         Assert.InRange(seen.Count(round => round.ChangeRows > 1), 150, 400);
         Assert.Contains(true, seen.Zip(seen.Skip(1), (earlier, later) => later.Parts < earlier.Parts));
     }
@@ -157,9 +157,9 @@ public sealed class ChangeRowTests
         var empty = new CheckpointDelta(State, 0, 1, []);
         _disk.Commit(1, () =>
         {
-            new CheckpointRows(1, firstChangeRow: StoreFormat.ChangeRowsMax - 3).Write(transaction, empty, 0, usesChangeRows: true);
+            new CheckpointRows(1, firstChangeRow: StoreFormat.ChangeRowsMax - 3).Write(transaction, empty, 0);
             var header = new WireWriter();
-            StoreFormat.Write(header, new StoreHeader(Metadata, Guid.Empty, 1, transaction.Sum, StoreFormat.VersionOfProtocol8));
+            StoreFormat.Write(header, new StoreHeader(Metadata, Guid.Empty, 1, transaction.Sum, StoreFormat.Version));
             transaction.Replace(StoreFormat.HeaderKey, 0, header);
         });
         Restart();
@@ -171,17 +171,31 @@ public sealed class ChangeRowTests
         Assert.Equal(DigestOf(_table), LoadedDigest());
     }
 
+    [Fact(DisplayName = "D1: a store of format 1 gets format 4 with its first commit, which deletes the slices of each written part")]
+    public void Slices()
+    {
+        Fill(500);
+        RestartFromSlices();
+        _disk.IsFull = true;
+        Commit();
+        Assert.Equal((1, DigestOf(_table)), (_disk.Rows[StoreFormat.HeaderKey][0], LoadedDigest()));
+
+        _disk.IsFull = false;
+        Commit();
+
+        Assert.Equal((4, DigestOf(_table)), (_disk.Rows[StoreFormat.HeaderKey][0], LoadedDigest()));
+        Assert.DoesNotContain(_disk.Rows.Keys, key => StoreFormat.PlaceOf(key).Kind == RowKind.Slice);
+    }
+
     [Theory(DisplayName = "A deleted checkpoint leaves no row, also if the host restarts meanwhile")]
     [InlineData(false)]
     [InlineData(true)]
     public void Deleted(bool restarts)
     {
-        _protocol = ProtocolFor.ChangeRows - 1;
         Fill(1000);
-        _protocol = ProtocolFor.ChangeRows;
         Overwrite(commits: 20, sections: 1000);
 
-        _store.Commit(new(Metadata, Guid.Empty, [], [State.Incarnation]) { Protocol = _protocol });
+        _store.Commit(new(Metadata, Guid.Empty, [], [State.Incarnation]));
         if (restarts)
         {
             _store = new(_disk);
@@ -265,6 +279,37 @@ public sealed class ChangeRowTests
         Use(_store.Load(_memory)!.Checkpoints.Single().Table);
     }
 
+    /// <summary>Replaces the rows with those that format 1 has for the table.</summary>
+    private void RestartFromSlices()
+    {
+        var transaction = new StoreTransaction(_disk);
+        var parts = _table.Records.Parts;
+        _disk.Rows = [];
+        _disk.Commit(1, () =>
+        {
+            Put(StoreFormat.KeyOf(1), row => StoreFormat.Write(row, new(State, _table.Sequence, parts.Count, []), 0, 0));
+            foreach (var part in parts)
+                for (var slice = 0; slice < 4; slice++)
+                    Put(StoreFormat.KeyOf(1, part.Number, slice), row => WriteSlice(row, part, slice));
+            Put(StoreFormat.HeaderKey, row => StoreFormat.Write(row, new StoreHeader(Metadata, Guid.Empty, 1, transaction.Sum, 1)));
+        });
+        Restart();
+
+        void Put(long key, Action<WireWriter> write)
+        {
+            var row = new WireWriter();
+            write(row);
+            transaction.Replace(key, 0, row);
+        }
+
+        static void WriteSlice(WireWriter row, TablePart part, int slice)
+        {
+            foreach (var record in part.Records)
+                if (record.Hash >> 30 == slice)
+                    record.WriteTo(row);
+        }
+    }
+
     private void Use(SectionTable table)
     {
         _table = table;
@@ -275,8 +320,8 @@ public sealed class ChangeRowTests
     private PartRewrites? Commit()
     {
         var records = _table.Records;
-        var parts = records.TakeChanges(isForStore: _protocol >= ProtocolFor.ChangeRows);
-        var batch = new WriteBatch(Metadata, Guid.Empty, [new(State, _table.Sequence, records.Parts.Count, parts)], []) { Protocol = _protocol };
+        var parts = records.TakeChanges(isForStore: true);
+        var batch = new WriteBatch(Metadata, Guid.Empty, [new(State, _table.Sequence, records.Parts.Count, parts)], []);
         if (_disk.IsFull)
         {
             Assert.Throws<IOException>(() => _store.Commit(batch));

@@ -57,16 +57,14 @@ public sealed class StoreFileTests : IDisposable
         Assert.Empty(again.Contents!.Checkpoints);
     }
 
-    [Theory(DisplayName = "A deletion gives the room back in steps, also after a restart; at protocol 4 it keeps format 1")]
-    [InlineData(4, 1)]
-    [InlineData(5, 2)]
+    [Fact(DisplayName = "A deletion gives the room back in steps, also after a restart")]
     [Trait("Category", "Long")]
-    public void Shrinks(int protocol, int format)
+    public void Shrinks()
     {
         using (var opened = Open())
         {
             Commit(opened, Enumerable.Range(0, 30_000).Select(Create));
-            opened.Store.Commit(new(opened.Contents!.Metadata, Guid.Empty, [], [State.Incarnation]) { Protocol = protocol });
+            opened.Store.Commit(new(opened.Contents!.Metadata, Guid.Empty, [], [State.Incarnation]));
             Assert.True(opened.Store.Reclaim());
         }
 
@@ -74,11 +72,10 @@ public sealed class StoreFileTests : IDisposable
         {
             Assert.Empty(_warnings);
             Assert.Empty(opened.Contents!.Checkpoints);
-            opened.Rows.Read((key, value) => Assert.True(key != 0 || value[0] == format));
             do
                 opened.Store.Commit(new(opened.Contents.Metadata, Guid.Empty, [], []));
             while (opened.Store.Reclaim());
-            opened.Rows.Read((key, value) => Assert.Equal((0L, 1), (key, (int)value[0])));
+            opened.Rows.Read((key, value) => Assert.Equal((0L, 4), (key, (int)value[0])));
         }
 
         Assert.InRange(new FileInfo(Path.Combine(Store, StoreFile.Name)).Length, 1, 5 << 20);

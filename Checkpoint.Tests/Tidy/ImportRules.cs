@@ -37,7 +37,7 @@ public sealed partial class ImportRules
         "Replication/Agent/", "Replication/Links/",
         "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/LeaveCheck", "Sessions/MemberDirectory", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
         "Mirror/Link/", "Mirror/Map/MirrorSerializer", "Sessions/MirrorCommands", "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",
-        "Membership/ClusterProtocol", "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning",
+        "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning",
         "Membership/ViewJournal", "Membership/ViewRows",
     ];
 

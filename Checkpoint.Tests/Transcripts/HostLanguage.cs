@@ -2,6 +2,7 @@ using System.Text;
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
 
@@ -47,7 +48,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   disk a commits               how many its store has made       disk a changes: how many change rows it has
 ///   memory a short               nothing may grow there
 ///   mirrored at a                what a sender is told: the checkpoints that have changed since it last asked
-///   protocol 4                   before the hosts start            start d old              it reports the previous release
+///   protocol 9                   the oldest of the next hosts      start d old              it speaks no newer one
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
 ///   report starts                before the hosts start: each says when it holds everything, which ends its start
 ///   yield a    a seed of it serves another cluster                 resume a      not any more         alarms      those of all hosts
@@ -100,7 +101,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 _hosts.Start(name, isOld: true);
                 break;
             case ["protocol", var number]:
-                _hosts.FoundWith((int)Number(number));
+                _hosts.SpeakFrom((int)Number(number));
                 break;
             case ["protocols"]:
                 _said.AddRange(_hosts.Alive.Select(host => $"{host}: protocol {host.Machine.Hosts.Protocol}"));
@@ -310,6 +311,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case MachineOutput.Publish { Event: LeftOut left }:
                 Say($"{host} is left out of view {left.ViewNumber}");
+                break;
+            case MachineOutput.Publish { Event: OlderClusterRuns older }:
+                Say($"{host} begins its start again, because view {older.View.Number} runs with protocol {older.View.Protocol}");
                 break;
             case MachineOutput.Push { Message: Update update }:
                 Say($"{host} hears of update {update.Position}: {string.Join(", ", update.Changes.Select(change => $"{change.Id} {change.Kind}"))}");

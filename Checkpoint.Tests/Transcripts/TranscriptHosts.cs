@@ -14,6 +14,9 @@ internal sealed class TranscriptHosts
 {
     private const long Millisecond = TranscriptTime.Millisecond;
 
+    /// <summary>All hosts report that they speak it, because a host must not rely on the others to keep it out of an old view.</summary>
+    private const int Earliest = 1;
+
     public static readonly MachineOptions Options = new()
     {
         TickInterval = 5 * Millisecond,
@@ -92,10 +95,11 @@ internal sealed class TranscriptHosts
     {
         var store = _options.Levels.AnySaved ? DiskOf(name).Open() : null;
         var health = _options.Health with { Departures = Departures.GetValueOrDefault(name, _options.Health.Departures) };
-        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), _options with { Health = health }, store)
+        var options = _options with { Health = health };
+        var host = new TranscriptHost(name, 1 + All.Count(other => other.Name == name), options, store)
         {
             IsMember = health.Wait == 0,
-            Release = isOld ? HostRelease.Implied : ReleaseRole.Own,
+            Release = isOld ? new("old", Earliest, options.FirstProtocol) : new("new", Earliest, HostProtocol.Version),
         };
         All.Add(host);
         Tick(host);
@@ -109,7 +113,8 @@ internal sealed class TranscriptHosts
     /// <summary>For the hosts that start from now on.</summary>
     public void Configure(Func<MachineOptions, MachineOptions> change) => _options = change(_options);
 
-    public void FoundWith(int protocol) => _options = _options with { FirstProtocol = protocol };
+    /// <summary>Hosts that start from now on found a cluster with that protocol, and speak no older one.</summary>
+    public void SpeakFrom(int protocol) => _options = _options with { FirstProtocol = protocol, OldestProtocol = protocol };
 
     public void LetReplicasIdle() => _options = _options with { IdleAfter = 100 * Millisecond };
 

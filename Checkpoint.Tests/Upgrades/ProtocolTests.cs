@@ -10,7 +10,7 @@ namespace Checkpoint.Tests.Upgrades;
 public sealed class ProtocolTests
 {
     private static readonly HostId A = new("a", 1);
-    private static readonly View Row = new(2, [A], [1], [A], [], A);
+    private static readonly View Row = new(2, [A], [1], [A], [], A) { Protocol = HostProtocol.Implied };
 
     [Fact(DisplayName = "A new cluster starts at the newest protocol")]
     public void New_cluster() => Assert.Equal(HostProtocol.Version, new MachinePump(2).Newest!.Protocol);
@@ -55,21 +55,22 @@ public sealed class ProtocolTests
     public void Diverged() =>
         Assert.Equal(JournalStatus.Diverged, new ViewHistory().Compare([Row], Row with { Protocol = 5 }, 2, A, JournalStatus.Current));
 
-    [Fact(DisplayName = "U1 to U3: schedules with mixed releases and upgrades from each earlier protocol under faults")]
+    [Fact(DisplayName = "U1 to U3: schedules with mixed releases and upgrades under faults")]
     [Trait("Category", "Long")]
     public void Schedules()
     {
-        List<int> raisedFrom = [];
+        var (raised, migrated, refused) = (0, 0, 0);
         for (var seed = 1UL; seed <= 100; seed++)
         {
-            var profile = SimProfile.Of(ScheduleKind.Upgrades, seed);
-            var schedule = new SimSchedule(seed, profile);
+            var schedule = new SimSchedule(seed, SimProfile.Of(ScheduleKind.Upgrades, seed));
             schedule.Run();
-            if (schedule.World.Journal.Newest!.Protocol == HostProtocol.Version)
-                raisedFrom.Add(profile.FirstProtocol);
+            raised += schedule.World.Journal.Newest!.Protocol == HostProtocol.Version ? 1 : 0;
+            migrated += schedule.World.Upgrades.WasMigrated ? 1 : 0;
+            refused += schedule.World.Upgrades.Refusals;
         }
 
-        Assert.InRange(raisedFrom.Count, 10, 90);
-        Assert.Equal(Enumerable.Range(HostProtocol.Oldest, HostProtocol.Version - HostProtocol.Oldest), raisedFrom.Distinct().Order());
+        Assert.InRange(raised, 10, 90);
+        Assert.InRange(migrated, 1, 90);
+        Assert.InRange(refused, 10, 1000);
     }
 }

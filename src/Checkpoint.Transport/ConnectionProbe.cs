@@ -2,11 +2,7 @@ namespace Checkpoint.Transport;
 
 /// <summary>The result of a test connection, made only to see whether the peer accepts this side.</summary>
 /// <param name="Reason">For error messages; empty if it was accepted.</param>
-public sealed record ConnectionProbe(ProbeOutcome Outcome, string Reason = "")
-{
-    /// <summary>The peer has refused the secret, so it knows the handshake.</summary>
-    internal bool HasOtherSecret { get; init; }
-}
+public sealed record ConnectionProbe(ProbeOutcome Outcome, string Reason = "");
 
 /// <summary>How far a <see cref="ConnectionProbe"/> got.</summary>
 public enum ProbeOutcome

@@ -163,7 +163,7 @@ public sealed class SocketTransport : Akka.Remote.Transport.Transport
                 : late.IsCancellationRequested ? ProbeOutcome.Silent
                 : heard.HasReceived ? ProbeOutcome.Refused
                 : ProbeOutcome.Closed;
-            return new ConnectionProbe(outcome, Told(e)) { HasOtherSecret = e is OtherSecretException };
+            return new ConnectionProbe(outcome, Told(e));
         }
     }
 

@@ -203,7 +203,7 @@ internal sealed class MirrorMachine : IDisposable
         changed = changed.ConvertAll(delta => delta with { Parts = [.. parts[delta.State.Incarnation]] });
         try
         {
-            var rewrites = _store.Commit(new(_metadata, cluster, changed, deleted) { Protocol = ProtocolFor.Mirrors, IsRewrite = _store.NeedsRewrite });
+            var rewrites = _store.Commit(new(_metadata, cluster, changed, deleted) { IsRewrite = _store.NeedsRewrite });
             unsaved.ForEach(id => _rewrites.Remove(id));
             foreach (var (id, wanted) in rewrites)
                 _rewrites[id] = wanted.Due;

@@ -46,7 +46,6 @@ public sealed partial class ReplicaAgent
                 break;
             case MachineOutput.Adopted adopted:
                 _links.BelongTo(adopted.View);
-                ClusterProtocol.Get(Context.System).Adopted = adopted.View.Protocol;
                 Context.System.EventStream.Publish(new ViewAdopted(adopted.View));
                 break;
             case MachineOutput.ReadViews:

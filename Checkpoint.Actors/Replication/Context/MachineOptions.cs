@@ -197,6 +197,12 @@ public sealed record MachineOptions
     /// <summary>The protocol of a cluster that this host founds.</summary>
     public int FirstProtocol { get; init; } = HostProtocol.Version;
 
+    /// <summary>
+    /// This host joins no view of an older protocol. Its newest one is always <see cref="HostProtocol.Version"/>, so a test of an upgrade
+    /// lowers this.
+    /// </summary>
+    internal int OldestProtocol { get; init; } = HostProtocol.Oldest;
+
     /// <summary>Trackers of one incarnation on this host.</summary>
     public int TrackersMax { get; init; } = 10_000;
 

@@ -28,7 +28,7 @@ internal sealed class CredentialAlarms(MachineContext context)
         foreach (var gone in _reports.Keys.Except(view.Hosts).ToList())
             _reports.Remove(gone);
         _differingSince = HostsByUsers().Count > 1 ? _differingSince ?? context.Now : null;
-        if (view.Protocol < ProtocolFor.CredentialReports || _reports.GetValueOrDefault(context.Self) is not { } own)
+        if (_reports.GetValueOrDefault(context.Self) is not { } own)
             return;
         foreach (var host in view.Hosts.Where(host => host != context.Self))
             context.Send(host, own with { View = view.Number });

@@ -37,8 +37,7 @@ internal sealed class LinkDelays(MachineContext context, ViewKeeper keeper)
 
     /// <summary>Whether this host's delay to that one is now twice that of every link between the others, as far as they report it.</summary>
     public bool HasWorseLinkTo(HostId host) =>
-        keeper.Current!.Protocol >= ProtocolFor.SlowHosts && _trips.ContainsKey(host)
-        && DelayTo(host) > Math.Max(2 * SlowestWithout(context.Self), context.Options.Health.DelayMax / 4);
+        _trips.ContainsKey(host) && DelayTo(host) > Math.Max(2 * SlowestWithout(context.Self), context.Options.Health.DelayMax / 4);
 
     /// <summary>Null unless that host has sent a report of this view recently.</summary>
     public HostMessage.Health? ReportOf(HostId host) =>

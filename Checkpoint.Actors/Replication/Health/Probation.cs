@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Replication;
 /// does not join Akka's cluster, where it could block other joins.
 /// <code>
 ///   on probation --the wait is over, and links and store have been healthy for long--> joins
-///        `--the view needs it, has no live host, or has an older protocol-------------^
+///        `--the view needs it, or has no live host------------------------------------^
 /// </code>
 /// </summary>
 /// <param name="testStore">Begins a commit of this host's store, and says whether the recent ones have succeeded.</param>
@@ -55,9 +55,7 @@ internal sealed class Probation(MachineContext context, ViewKeeper keeper, Heart
     {
         if (!IsOn || keeper.Latest is not { } view)
             return;
-        if (view.Protocol < ProtocolFor.SlowHosts)
-            End($"the cluster uses host protocol {view.Protocol}");
-        else if (!view.Hosts.Any(IsTarget))
+        if (!view.Hosts.Any(IsTarget))
             End("no other host runs");
         else if (_beganAt is null || context.Now >= _echoAt)
             SendEchoes(view);

@@ -9,7 +9,7 @@ internal sealed class StuckCommits(MachineContext context, ViewKeeper keeper, Re
     /// <summary>The replicas with uncommitted updates: the commit index of each, and since when it has not moved.</summary>
     private Dictionary<Replica, (long Committed, long Since)> _pending = [];
 
-    /// <summary>The primaries of stuck replicas. Only they know for whom they wait, and before protocol 8 they do not say.</summary>
+    /// <summary>The primaries of stuck replicas. Only they know for whom they wait, and their reports may not arrive.</summary>
     private readonly SortedSet<HostId> _primaries = [];
 
     /// <summary>What this host knows at first hand.</summary>

@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Replication.Links;
 /// turn, while the window of unacknowledged bytes is open.
 /// Within a lane order is kept: while parcels of a lane wait or travel, its small messages are parcels too, since the other connection might be
 /// faster. Lane <see cref="Guid.Empty"/> has no order: its small messages never wait.
-/// A message is kept until its last chunk is acknowledged, because before protocol 9 the machine never repeats a forwarded write.
+/// A message is kept until its last chunk is acknowledged, so that a reset connection does not make the machine send all of it again.
 /// </summary>
 public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = OutgoingLink.WindowMaxBytes, long queueMaxBytes = OutgoingLink.QueueMaxBytes)
 {

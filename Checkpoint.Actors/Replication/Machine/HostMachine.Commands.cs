@@ -57,8 +57,6 @@ public sealed partial class HostMachine
             default:
                 if (Unavailable() is { } reason)
                     _context.Reply(caller, Refusal(command, AisStatus.Unavailable, reason));
-                else if (command.Protocol > (_keeper.Current?.Protocol ?? HostProtocol.Oldest))
-                    _context.Reply(caller, NeedsUpgrade(command));
                 else
                     OnServed(command, caller);
                 break;
@@ -119,11 +117,6 @@ public sealed partial class HostMachine
                 throw new InvalidOperationException($"No rule takes {command.GetType().Name}.");
         }
     }
-
-    private IReply NeedsUpgrade(ICommand command) => _keeper.Current is { } view
-        ? Refusal(command, AisStatus.NotSupported, $"this needs host protocol {command.Protocol}, and the cluster uses {view.Protocol}: "
-            + "upgrade every host, then run 'checkpoint upgrade'")
-        : Refusal(command, AisStatus.TryAgain, "no view serves");
 
     /// <summary>Left out or retired for good, or without a serving view for very long.</summary>
     private string? Unavailable()

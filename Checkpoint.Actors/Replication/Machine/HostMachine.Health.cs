@@ -82,8 +82,6 @@ public sealed partial class HostMachine
         _credentials.OnPeriod(view);
         if (_recovery.IsStarted)
             _stuck.OnPeriod();
-        if (view.Protocol < ProtocolFor.SlowHosts)
-            return;
 
         var health = new HostMessage.Health(view.Number, _delays.Own, _stuck.Own, IsStoreBehind);
         foreach (var host in view.Hosts)
@@ -122,15 +120,4 @@ public sealed partial class HostMachine
 
     private bool WaitsFor(HostId host) =>
         _stuck.WaitsFor(host) || _requests.Open.Any(request => request.Peer == host || request.Stage == RequestStage.Held);
-
-    /// <summary>Before protocol 8 a host knows only its own links, so any slow one is a reason. The quickest round trip shows distance.</summary>
-    private string? WhyUpgradeCostsHost()
-    {
-        var options = _context.Options.Health;
-        if (!options.LeavesWhenSlow || _keeper.Current is not { Protocol: < ProtocolFor.SlowHosts, Hosts.Length: >= SlowVerdicts.HostsMin } view)
-            return null;
-        var far = view.Hosts.FirstOrDefault(host => 2 * _heartbeats.SkewOf(host)?.Error > options.DelayMax);
-        var cause = far is null ? _slowLinks.Alarm?.What : $"the round trip to {far.Address} is above {LinkDelays.TextOf(options.DelayMax)}";
-        return cause is null ? null : $"{Alarm.SlowHostText}: {cause}. {SlowLinks.FarAwayAdvice}, or set checkpoint.replication.leave-when-slow = off";
-    }
 }

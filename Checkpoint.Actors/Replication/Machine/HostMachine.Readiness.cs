@@ -3,7 +3,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
 
-/// <content>Judges which hosts hold everything. It needs only the heartbeats of protocol 4, so it judges release 0.3 too.</content>
+/// <content>Judges which hosts hold everything.</content>
 public sealed partial class HostMachine
 {
     private bool _hasHeldAll;

@@ -103,7 +103,7 @@ public sealed partial class HostMachine
         _expirations = new Expirations(_context, _replicas);
         _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery) { IsStuck = IsDrainStuck };
         _claims = new PrimaryClaims(_context, _keeper, _replicas, _recovery, _requests, _controls, _drain);
-        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery) { Objection = WhyUpgradeCostsHost };
+        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery);
         _notes = new EntityNotes(_context, _replicas);
         _slowLinks = new SlowLinks(_context, _delays);
         _stuck = new StuckCommits(_context, _keeper, _replicas, _barriers, _delays);
@@ -291,7 +291,7 @@ public sealed partial class HostMachine
         _updates.OrdererChanged = replica =>
         {
             _executor.OnOrdererChanged(replica);
-            _changes.OnOrdererChanged(replica);
+            _changes.Pump(replica);
         };
         _updates.DropConfirmed = _controls.OnDropConfirmed;
         _updates.HandOverConfirmed = _controls.OnHandOverConfirmed;
@@ -376,8 +376,7 @@ public sealed partial class HostMachine
         if (_keeper.IsRetired)
             return;
         TickHealth();
-        if (!_probation.IsOn)
-            _adviser.Tick();
+        _adviser.Tick(mayJoin: !_probation.IsOn);
         _recovery.Tick();
         _leases.Tick(_recovery.IsStarted);
         if (_quota.IsOutOfMemory && _recovery is { IsStarted: true, IsRecovering: false })

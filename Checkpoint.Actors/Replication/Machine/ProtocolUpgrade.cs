@@ -19,9 +19,6 @@ internal sealed class ProtocolUpgrade(
     /// <summary>The number of the last view that was proposed. The journal may accept it for as long as that number is free.</summary>
     private long _proposed;
 
-    /// <summary>Why the new protocol would do harm now; null if it would not.</summary>
-    public required Func<string?> Objection { get; init; }
-
     public bool IsOn => _request is not null;
 
     public void Begin(ReplicaAgentProtocol.RaiseProtocol command, object caller)
@@ -40,8 +37,6 @@ internal sealed class ProtocolUpgrade(
             Answer(AisStatus.Ok, null);
         else if (!MayBeApplied && keeper.Up.FirstOrDefault(IsTooOld) is { } old)
             Answer(AisStatus.BadOperation, $"the host at {old.Address} still runs release {keeper.Releases[old].Version}");
-        else if (!MayBeApplied && Objection() is { } objection)
-            Answer(AisStatus.BadOperation, objection);
         else if (context.Now >= deadline)
             End(journal.IsAway ? "the journal is unavailable" : "a host is joining, leaving or silent, or a store is missing");
         else if (proposer.IsContent && !journal.IsAway && recovery.IsAllStarted() && !recovery.IsRecovering)

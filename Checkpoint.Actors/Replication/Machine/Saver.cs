@@ -316,7 +316,6 @@ internal sealed class Saver(
         var view = keeper.Current ?? keeper.Latest!;
         var batch = new WriteBatch(metadata, view.Cluster, [.. captures.Select(capture => capture.Delta)], [.. _deleted])
         {
-            Protocol = view.Protocol,
             IsRewrite = _needsRewrite,
             IsTest = isTest,
         };
@@ -361,7 +360,7 @@ internal sealed class Saver(
             table.Records.MarkChangedAfter(saving.Committed);
         (saving.NeedsRescan, saving.WasSkipped) = (false, false);
         _dirty.Remove(replica, out var since);
-        var parts = table.Records.TakeChanges(isForStore: keeper.Current?.Protocol >= ProtocolFor.ChangeRows);
+        var parts = table.Records.TakeChanges(isForStore: true);
         return new(replica, saving, new(replica.State, table.Sequence, table.Records.Parts.Count, parts), since);
     }
 

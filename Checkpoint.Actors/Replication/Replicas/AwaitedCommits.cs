@@ -21,7 +21,7 @@ internal static class AwaitedCommits
 
     public static void Ask(MachineContext context, View view, Replica replica, long sequence)
     {
-        if (view.Protocol >= ProtocolFor.AwaitedCommits && replica.OrdererHost != context.Self)
+        if (replica.OrdererHost != context.Self)
             context.Send(replica.OrdererHost, new HostMessage.AwaitsCommit(view.Number, replica.Id, sequence));
     }
 

@@ -247,7 +247,7 @@ internal sealed class ChangeExecutor(
         {
             Peer = from,
             Id = change.Id,
-            AnswerKeeper = change.Window is null ? null : numbers,
+            AnswerKeeper = numbers,
             AwaitsLeaseUntil = context.Now + Math.Min(context.Options.Detection, Saturating.Subtract(command.Deadline, context.Now) / 2),
         });
     }

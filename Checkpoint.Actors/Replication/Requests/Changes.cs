@@ -13,14 +13,14 @@ namespace Checkpoint.Actors.Replication;
 ///    '-- moved, or not executed ---------------'  '--unknown--> TIMEOUT
 /// </code>
 /// Asked is the host that it was sent to. Where that is gone this host's own log says what became of it, when it has all that START rolls forward.
-/// From protocol 9 on, the primary is also asked about a change that stays in Sent. It repeats a lost answer, or is sent the change again.
+/// The primary is also asked about a change that stays in Sent. It repeats a lost answer, or is sent the change again.
 /// </summary>
 internal sealed class Changes(
     MachineContext context, ViewKeeper keeper, Heartbeats heartbeats, Replicas replicas, ViewStart recovery, Requests requests, ChangeExecutor executor)
 {
     private readonly OutgoingChanges _early = new(null);
 
-    /// <summary>Those with something held, or on its way to an orderer that has handed over.</summary>
+    /// <summary>Those with something held.</summary>
     private readonly HashSet<Replica> _active = [];
 
     /// <summary>Asked after, and nobody knows but this host's log: mostly what went to hosts that the view has not.</summary>
@@ -94,7 +94,6 @@ internal sealed class Changes(
         if (!heartbeats.IsHeard(replica.OrdererHost))
             return false;
         replica.Outgoing.SentUnder = (keeper.Number, replica.Tenure);
-        replica.Outgoing.AreRepeated = keeper.Current!.Protocol >= ProtocolFor.RepeatedChanges;
         change.InquireAt = AnswerTime(change);
         (change.IsWatched, change.Seen) = (replica.IsFull, null);
         requests.Send(change, replica.OrdererHost, patience: AisTime.End); // It may be large, so the primary is asked before it is repeated.
@@ -192,14 +191,6 @@ internal sealed class Changes(
             Pump(replica);
     }
 
-    /// <summary>The log is asked for what the old orderer has yet to answer even while nothing waits behind it: the next change would.</summary>
-    public void OnOrdererChanged(Replica replica)
-    {
-        if (replica.Outgoing.IsOvertaken(keeper.Number, replica.Tenure))
-            _active.Add(replica);
-        Pump(replica);
-    }
-
     /// <summary>The incarnation exists no more: what was sent to nobody finds nothing, of the rest nobody knows.</summary>
     public void OnGone(Replica replica)
     {
@@ -211,10 +202,9 @@ internal sealed class Changes(
     public void Tick()
     {
         Sort();
-        _active.RemoveWhere(replica => replica.Outgoing.Held.Count == 0 && !replica.Outgoing.IsOvertaken(keeper.Number, replica.Tenure));
+        _active.RemoveWhere(replica => replica.Outgoing.Held.Count == 0);
         foreach (var replica in _active)
         {
-            AskLogOfUnanswered(replica);
             Pump(replica);
             if (!_active.Contains(replica))
                 break; // Deleted by what became stable; the rest has the next tick.
@@ -236,21 +226,6 @@ internal sealed class Changes(
         _lost.ExceptWith(settled);
         foreach (var replica in settled.Select(change => change.Outgoing?.Replica).OfType<Replica>().Distinct())
             Pump(replica);
-    }
-
-    /// <summary>
-    /// The orderer that they went to has handed over, and says nothing of them: its answers are lost. The log has all that it ordered, and what is held behind them
-    /// need not wait for their deadlines.
-    /// </summary>
-    private void AskLogOfUnanswered(Replica replica)
-    {
-        if (!replica.Outgoing.IsOvertaken(keeper.Number, replica.Tenure, context.Now, 2 * context.Options.Resend))
-            return;
-        foreach (var change in replica.Outgoing.Sent())
-        {
-            requests.Put(change, RequestStage.Asked);
-            _lost.Add(change);
-        }
     }
 
     /// <returns>False while this host's log lacks something.</returns>

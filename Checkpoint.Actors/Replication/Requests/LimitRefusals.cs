@@ -65,7 +65,7 @@ internal sealed class LimitRefusals(MachineContext context, ViewKeeper keeper, R
     private void Confirm(Refusal refusal)
     {
         _confirmed[refusal.Incarnation] = refusal;
-        if (keeper.Current is not { Protocol: >= ProtocolFor.RaisedLimits } view)
+        if (keeper.Current is not { } view)
             return;
         foreach (var host in view.Hosts.Where(host => host != context.Self))
             context.Send(host, new HostMessage.LimitReached(view.Number, refusal.Incarnation, refusal.Needed));
@@ -78,11 +78,10 @@ internal sealed class LimitRefusals(MachineContext context, ViewKeeper keeper, R
     {
         var state = replicas.Peek(refusal.Incarnation)!.State;
         var (name, option, _, limit) = refusal.Needed.Above(state.Limits).First();
-        var upgrade = keeper.Current?.Protocol < ProtocolFor.RaisedLimits ? " after 'checkpoint upgrade'" : "";
         return new(
             Alarm.LimitReached,
             $"{state.Name} has refused writes in the last minute, because its {name} is {limit}",
-            $"if its program needs more, raise the limit{upgrade}: checkpoint raise NAME {option} N",
+            $"if its program needs more, raise the limit: checkpoint raise NAME {option} N",
             [])
         {
             PrivateSubject = $"{state.Name}",

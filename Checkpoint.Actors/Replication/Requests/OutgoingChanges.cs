@@ -16,9 +16,6 @@ internal sealed class OutgoingChanges(Replica? replica)
     /// <summary>The last change of each session that an orderer has dealt with while others were on their way.</summary>
     private readonly Dictionary<SessionId, ulong> _dealtWith = [];
 
-    /// <summary>The tenure that came after the one to which some are on their way, and when that was noticed.</summary>
-    private (long Tenure, long Since) _overtaken;
-
     public Replica? Replica => replica;
 
     /// <summary>What comes back takes its old place.</summary>
@@ -35,24 +32,6 @@ internal sealed class OutgoingChanges(Replica? replica)
     /// <summary>The view and tenure whose orderer takes nothing more: what is held waits for the next.</summary>
     public (long View, long Tenure)? ClosedUnder { get; set; }
 
-    /// <summary>The view in which they were sent has <see cref="ProtocolFor.RepeatedChanges"/>.</summary>
-    public bool AreRepeated { get; set; }
-
-    public ChangeRequest[] Sent() => [.. _sent.Values];
-
-    /// <summary>Another host orders, in the same view, than the one that has yet to answer and cannot be asked again.</summary>
-    public bool IsOvertaken(long view, long tenure) => IsAnySent && !AreRepeated && SentUnder.View == view && SentUnder.Tenure < tenure;
-
-    /// <summary>It has been so for that long.</summary>
-    public bool IsOvertaken(long view, long tenure, long now, long patience)
-    {
-        if (!IsOvertaken(view, tenure))
-            return false;
-        if (_overtaken.Tenure != tenure)
-            _overtaken = (tenure, now);
-        return now - _overtaken.Since >= patience;
-    }
-
     /// <summary>By its present stage.</summary>
     public void Add(ChangeRequest change)
     {
@@ -63,7 +42,7 @@ internal sealed class OutgoingChanges(Replica? replica)
             if (_sent.Count == 0 && change.Stage == RequestStage.Sent)
                 _dealtWith.Clear();
             _sent[KeyOf(change)] = change;
-            if (AreRepeated && change.Stage == RequestStage.Sent)
+            if (change.Stage == RequestStage.Sent)
                 EnterWindow(change);
         }
     }

@@ -21,7 +21,7 @@ internal sealed class EvictedLeases(MachineContext context, Heartbeats heartbeat
     public void OnAdopted(View view)
     {
         _endsAt.Clear();
-        if (view.Protocol < ProtocolFor.LeasesFromHeartbeats || _started is not var (before, last))
+        if (_started is not var (before, last))
             return;
         if (before.Number != view.Number - 1 || !before.Hosts.SequenceEqual(view.Previous))
             return;

@@ -50,7 +50,7 @@ internal sealed class GossipVerdicts(MachineContext context, ViewKeeper keeper, 
 
     /// <summary>Null if gossip misses several hosts of the view, because no single eviction would then make the cluster whole.</summary>
     private HostId? OwnVerdict =>
-        _unreachableSince.Count > 0 && keeper.Current is { Protocol: >= ProtocolFor.GossipEvictions } view
+        _unreachableSince.Count > 0 && keeper.Current is { } view
         && view.Hosts.Where(_unreachableSince.ContainsKey).ToList() is [var only] && HasLasted(only, Patience) && !IsRecovering
             ? only
             : null;

@@ -9,6 +9,7 @@ namespace Checkpoint.Actors.Views;
 ///   the newest row                          this host
 ///   cannot be read                          waits
 ///   has hosts that may live                 joins those that speak to it, however long it waits for one
+///   the same, of a protocol that is too old joins nobody, and begins its start again once one of them speaks to it
 ///   is not there, or all its hosts are dead proposes a row of itself; the unique key lets one host win, the others read the winner's row
 ///   is of this host alone, all else dead    forms the cluster
 /// </code>
@@ -22,7 +23,7 @@ internal sealed class JoinAdviser(MachineContext context, ViewKeeper keeper, Hea
     private IReadOnlyList<HostId> _heard = [];
     private long _sayAt = long.MinValue;
 
-    public void Tick()
+    public void Tick(bool mayJoin)
     {
         if (keeper.Latest is not { } row || keeper.IsLeftOut || keeper.IsRetired || (keeper.Current is not null && keeper.Up.Contains(context.Self)))
             return;
@@ -30,10 +31,13 @@ internal sealed class JoinAdviser(MachineContext context, ViewKeeper keeper, Hea
         if (others.Length == 0 && keeper.Current is null)
             return; // A row of this host alone is on its way.
         HostId[] heard = [.. others.Where(IsHeard)];
+        var isOlderCluster = keeper.IsTooOld(row) && heard.Length > 0;
+        if (!mayJoin && !isOlderCluster)
+            return;
         if (context.Now < _sayAt && _said?.SequenceEqual(others) == true && _heard.SequenceEqual(heard))
             return;
         (_said, _heard, _sayAt) = (others, heard, context.Now + Period);
-        context.Out(new MachineOutput.Publish(new JoinAdvice(row.Number, others, heard)));
+        context.Out(new MachineOutput.Publish(isOlderCluster ? new OlderClusterRuns(row) : new JoinAdvice(row.Number, others, heard)));
     }
 
     private bool IsHeard(HostId host) => heartbeats.SaidSince(host, context.Now - context.Options.HeardLately);

@@ -129,8 +129,8 @@ internal sealed class Peer(HostId host)
 
     /// <summary>
     /// The smallest difference seen is the best one. It may creep up by as much as clocks may drift against each other: too low an offset
-    /// would take requests for late. It is measured anew when the peer's clock has stood still, as that of an earlier release does in a suspend: then its new
-    /// heartbeats seem much older than the last one of ours that it has answered.
+    /// would take requests for late. It is measured anew when the peer's clock has stood still, as in a paused virtual machine:
+    /// then its new heartbeats seem much older than the last one of ours that it has answered.
     /// </summary>
     public void MeasureClock(long sentAt, long now, int driftPercent)
     {

@@ -149,6 +149,8 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         foreach (var host in row.Previous)
             if (!row.Contains(host))
                 _former.Add(host);
+        if (row.Protocol > Latest?.Protocol)
+            context.Log(MachineOutput.LogLevel.Info, $"The cluster now uses host protocol {row.Protocol}, instead of {Latest.Protocol}.");
         Latest = row;
         History.Add(row);
         RequiredStores.OnRow(row);
@@ -159,7 +161,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         MarkPredecessorsDead();
 
         var index = row.IndexOf(context.Self);
-        if (index >= 0 && (Current is null || row.Since[index] <= Current.Number))
+        if (index >= 0 && !IsTooOld(row) && (Current is null || row.Since[index] <= Current.Number))
             Adopt(row);
         else if (Current is not null)
             Leave(row);
@@ -179,6 +181,9 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         else if (Current is null && row.Previous.Contains(context.Self))
             context.Send(from, new HostMessage.Row(0, row));
     }
+
+    /// <summary>This host can follow such a view once all its hosts are dead, and can never be in it.</summary>
+    public bool IsTooOld(View row) => row.Protocol < context.Options.OldestProtocol;
 
     /// <summary>A row of another journal, which no host of this cluster can have written.</summary>
     private bool IsForeign(View row)
@@ -255,8 +260,6 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
                 _arrivals[row.Hosts[index]] = context.Now;
         _strangers = [.. row.Hosts.Where(host => Current?.Contains(host) != true)];
         context.AdoptedAt = context.Now;
-        if (row.Protocol > Current?.Protocol)
-            context.Log(MachineOutput.LogLevel.Info, $"The cluster now uses host protocol {row.Protocol}.");
         Current = row;
         _majorityAt = long.MinValue;
         MayServeSince = null;
@@ -303,7 +306,10 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// <summary>The row that would follow the newest one.</summary>
     public View NextRow(IReadOnlyList<HostId> hosts) => NextRow(hosts, (Latest?.Number ?? 0) + 1);
 
-    /// <summary>The same under a later number.</summary>
+    /// <summary>
+    /// The same under a later number. This row is the whole migration of a stopped cluster with a protocol that is too old. It raises that
+    /// no further than it must, so that the hosts can go back to the last release.
+    /// </summary>
     public View NextRow(IReadOnlyList<HostId> hosts, long number)
     {
         var previous = Latest?.Hosts ?? [];
@@ -316,7 +322,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             context.Self)
         {
             Cluster = Latest is { } row && row.Cluster != Guid.Empty ? row.Cluster : context.NewIdentity(),
-            Protocol = Latest?.Protocol ?? context.Options.FirstProtocol,
+            Protocol = Math.Max(Latest?.Protocol ?? context.Options.FirstProtocol, context.Options.OldestProtocol),
             RequiredStores = RequiredStores.Next(Latest, hosts, number),
             GossipEviction = hosts.Count < GossipEviction?.HostsBefore ? GossipEviction : null,
         };

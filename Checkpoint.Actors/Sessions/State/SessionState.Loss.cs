@@ -28,11 +28,8 @@ public sealed partial class SessionState
     /// <summary>Its relay is a node of the cluster, so its client may ask for the members.</summary>
     public bool HasMemberRelay { get; init; }
 
-    /// <summary>R6: whether its collocated replicas belong to <see cref="HostId.Remote"/>. That changes with the protocol.</summary>
-    public Func<bool> HasRemoteReplicas { get; init; } = () => false;
-
-    /// <summary>Whether the cluster's protocol has <see cref="ProtocolFor.VendorRules"/>.</summary>
-    public Func<bool> HasVendorRules { get; init; } = () => false;
+    /// <summary>R6: whether its collocated replicas belong to <see cref="HostId.Remote"/>.</summary>
+    public bool HasRemoteReplicas { get; init; }
 
     /// <summary>R3: it has ended, and none of its updates can still be ordered.</summary>
     public bool IsFenced => IsEnded && _inFlight.Count == 0;

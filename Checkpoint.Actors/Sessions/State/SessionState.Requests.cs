@@ -141,7 +141,8 @@ public sealed partial class SessionState
     private void AddOpener(PendingRequest pending, OpenFlags flags, List<SessionEffect> effects)
     {
         var known = rules.SmallRetentionIsZero ? flags | CheckpointProtocol.Opener.SmallRetentionIsZero : flags;
-        pending.Opener = new CheckpointProtocol.Opener(host, id, ++_lastHandle, HasRemoteReplicas() ? known | CheckpointProtocol.Opener.Remote : known);
+        var openerFlags = HasRemoteReplicas ? known | CheckpointProtocol.Opener.Remote : known;
+        pending.Opener = new CheckpointProtocol.Opener(host, id, ++_lastHandle, openerFlags);
         effects.Add(new SessionEffect.Present(pending.Name!, new SessionRegistryProtocol.OpenPresent(default, pending.Opener)));
     }
 
@@ -197,7 +198,7 @@ public sealed partial class SessionState
             {
                 Past = rules.PastExpiration,
                 WantsPrimary = WantsPrimary,
-                NeedsNoActive = rules.CreatesWithoutActive && change.Op is ContentOp.CreateSection && HasVendorRules(),
+                NeedsNoActive = rules.CreatesWithoutActive && change.Op is ContentOp.CreateSection,
             }),
             ReadSection read => Query(pending, new QueryBody.ReadSection(read.Section, read.Size)),
             Lookup lookup => Query(pending, new QueryBody.Lookup(lookup.Elements)),
@@ -219,14 +220,15 @@ public sealed partial class SessionState
             Open open => Entity(new CheckpointProtocol.Open(
                 pending.Name!, number, pending.Deadline, pending.Opener!, open.Attributes, rules.RetentionInCompare, null)
             {
-                TakesCurrentRetention = rules.TakesCurrentRetention && HasVendorRules(),
+                TakesCurrentRetention = rules.TakesCurrentRetention,
             }),
             Attach attach => Entity(new CheckpointProtocol.Open(
                 pending.Name!, number, pending.Deadline, pending.Opener!, null, rules.RetentionInCompare, attach.Incarnation)),
             Close => Entity(new CheckpointProtocol.Close(handle!.Name, number, pending.Deadline, handle.Incarnation, handle.Opener)),
             Unlink => Entity(new CheckpointProtocol.Unlink(pending.Name!, number, pending.Deadline)),
             SetRetention set => Entity(new CheckpointProtocol.SetRetention(handle!.Name, number, pending.Deadline, handle.Incarnation, set.Duration)),
-            SetActiveReplica => Entity(new CheckpointProtocol.SetActive(handle!.Name, number, pending.Deadline, handle.Incarnation, HasRemoteReplicas() ? HostId.Remote : host)),
+            SetActiveReplica => Entity(new CheckpointProtocol.SetActive(
+                handle!.Name, number, pending.Deadline, handle.Incarnation, HasRemoteReplicas ? HostId.Remote : host)),
             _ => new SessionEffect.Administer(number, pending.Command, pending.Deadline),
         };
     }

@@ -33,7 +33,7 @@ async function askHost(origin) {
   report.at = answer.ok ? Date.now() : 0;
   if (answer.ok) {
     report.said = JSON.parse(answer.text);
-    keepSummaries(report.said); // A host of an earlier release has none.
+    keepSummaries(report.said);
   }
   for (const host of report.said?.hosts ?? []) if (host.name !== host.address) names.set(host.address, host.name);
   cluster = saidBy(source) ?? cluster;
@@ -83,7 +83,7 @@ function showCluster() {
   showTimeLine(cluster.takeovers.slice(-TAKEOVERS_MAX).reverse());
 }
 
-/** A host of release 0.3 reports no protocol. */
+/** A host that has not read the journal yet reports no protocol. */
 function protocolText({ protocol, possibleProtocol }) {
   if (!protocol) return "";
   return possibleProtocol > protocol

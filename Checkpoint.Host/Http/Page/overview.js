@@ -76,7 +76,7 @@ function showHealth() {
 /** The hosts whose figures are added up. None until the first answer of another host, so that one host's zeros do not pass for the cluster's. */
 function countedHosts() {
   const hosts = cluster?.hosts.filter(host => host.inView) ?? [];
-  const isAwaited = host => cluster.asksHosts && host.linked && !host.silent && !summaryOf(host.address);
+  const isAwaited = host => host.linked && !host.silent && !summaryOf(host.address);
   return summariesOf(hosts).length === 1 && hosts.some(isAwaited) ? [] : hosts;
 }
 
@@ -104,9 +104,8 @@ function showTotals() {
   put($("total-memory"), shares.length ? `${Math.round(100 * Math.max(...shares))} %` : NONE);
 
   const lacking = cluster.hosts.filter(host => host.inView && !summaryOf(host.address));
-  const cause = cluster.asksHosts ? "" : ` Hosts exchange them only after "checkpoint upgrade".`;
   $("head").classList.toggle("is-partial", lacking.length > 0 && intervals.length > 0);
-  put($("lacking"), lacking.length ? `The page lacks the figures, alarms and view changes of ${namesOf(lacking)}.${cause}` : "");
+  put($("lacking"), lacking.length ? `The page lacks the figures, alarms and view changes of ${namesOf(lacking)}.` : "");
 }
 
 function recordTotals() {
@@ -146,7 +145,7 @@ function showHosts() {
   });
 }
 
-/** In seconds, from the first host that knows it. Before protocol 8 a host knows only its own links. */
+/** In seconds, from the first host that knows it. */
 function delayOf(one, other) {
   const known = [source, originOf(one), originOf(other)].flatMap(origin => saidBy(origin)?.delays ?? []);
   const link = known.find(link => [one, other].every(host => host.address === link.one || host.address === link.other));

@@ -6,7 +6,7 @@ const histories = new Map(); // By address: the recent summaries of one run of t
 const sumOf = (items, figure = item => item) => items.reduce((sum, item) => sum + figure(item), 0);
 
 /** A summary can come twice, from its own host and through another one. One that follows another too closely would give a noisy rate. */
-function keepSummaries({ summaries = [], callBounds }) {
+function keepSummaries({ summaries, callBounds }) {
   for (const summary of summaries) {
     const isRecent = old => old.uid === summary.uid && summary.time - old.time < READINGS_MAX * PERIOD;
     const history = (histories.get(summary.address) ?? []).filter(isRecent);

@@ -12,34 +12,25 @@ public sealed class MemberHistoryTests
     private readonly Queue<(HostId From, HostId To, HostMessage Message)> _network = [];
     private readonly HashSet<HostId> _silent = [];
     private readonly List<string> _told = [];
-    private int _protocol = ProtocolFor.MemberRelays;
-    private int _messages;
     private long _now;
 
-    [Theory(DisplayName = "Without member relays a change has the number of its view, and before protocol 6 hosts exchange nothing")]
-    [InlineData(5)]
-    [InlineData(6)]
-    public void Hosts_alone(int protocol)
+    [Fact(DisplayName = "A view with other hosts is one change, and a view with the same hosts is none")]
+    public void Hosts_alone()
     {
-        _protocol = protocol;
         Start(1, A, B);
         Start(2, A, B);
-        Assert.Null(Next(B, 1));
+        Assert.Null(Next(B, 1_000_000));
 
         Start(3, B);
 
-        Assert.Equal((3, "b"), (Next(B, 1)!.View, NamesAt(B)));
-        Assert.Equal(Next(B, 1)!.Self, Assert.Single(Next(B, 1)!.Rows).Id);
-        Assert.Equal(protocol == 6, _messages > 0);
+        Assert.Equal((3_000_000, "b"), (Next(B, 1_000_000)!.View, NamesAt(B)));
+        Assert.Equal(Next(B, 0)!.Self, Assert.Single(Next(B, 0)!.Rows).Id);
         Assert.Null(_hosts[B].History.TickAfter);
     }
 
-    [Theory(DisplayName = "From protocol 7 on, the number rises with each change, also across a restart of all hosts after a relay had joined")]
-    [InlineData(6, false)]
-    [InlineData(7, true)]
-    public void Rising(int protocol, bool rises)
+    [Fact(DisplayName = "The number rises with each change, also across a restart of all hosts after a relay had joined")]
+    public void Rising()
     {
-        _protocol = protocol;
         Start(1, A);
         var first = Next(A, 0)!.View;
         _hosts[A].Relays.AddControl("control", Relay);
@@ -50,24 +41,24 @@ public sealed class MemberHistoryTests
         Start(2, B);
 
         Assert.True(withRelay > first);
-        Assert.Equal(rises, Next(B, 0)!.View > withRelay);
+        Assert.True(Next(B, 0)!.View > withRelay);
     }
 
     [Fact(DisplayName = "A view is reported once it serves and all its hosts are known")]
     public void Unknown_hosts()
     {
-        _protocol = 5;
         Start(1, A);
         var history = _hosts[A].History;
         history.OnAdopted(new(2, [A, B], [1, 2], [], [], A));
+        _silent.Add(B);
         history.OnServing(1);
         history.OnServing(2);
         Run();
         Assert.Equal([B], history.UnknownHosts);
         Assert.Equal("a", NamesAt(A));
 
-        history.OnIntroduced(B, new("b", "", 0));
-        Run();
+        _silent.Remove(B);
+        Start(2, A, B);
 
         Assert.Equal("a b", NamesAt(A));
     }
@@ -78,7 +69,7 @@ public sealed class MemberHistoryTests
         for (var number = 1; number <= 300; number++)
             Start(number, number % 2 == 0 ? [A] : [A, new("b:1", number)]);
 
-        Assert.Equal((45, 51, 300), (Next(A, 1)!.View, Next(A, 50)!.View, Next(A, 0)!.View));
+        Assert.Equal((45_000_000, 51_000_000, 300_000_000), (Next(A, 1)!.View, Next(A, 50_000_000)!.View, Next(A, 0)!.View));
         Assert.InRange(_hosts[A].History.Log.Members.Count, 1, MemberChanges.ChangesMax);
     }
 
@@ -102,7 +93,7 @@ public sealed class MemberHistoryTests
 
         _hosts[A].Relays.AddControl("restarted", Relay with { Run = 10 });
         Run();
-        Assert.Equal(new(joined.Self, "r", "10.0.0.9", 7, 1_000_002), Next(B, 0)!.Rows.Single(row => row.NodeName == "r"));
+        Assert.Equal(new(joined.Self, "r", "10.0.0.9", 7, 1_000_003), Next(B, 0)!.Rows.Single(row => row.NodeName == "r"));
     }
 
     [Fact(DisplayName = "R8: the next first host commits what its predecessor had offered, before the view without it")]
@@ -117,7 +108,7 @@ public sealed class MemberHistoryTests
         _silent.Remove(C);
         Start(2, B, C);
 
-        Assert.All([B, C], host => Assert.Equal((1_000_000, 2_000_000), (Next(host, 1)!.View, Next(host, 1_000_000)!.View)));
+        Assert.All([B, C], host => Assert.Equal((1_000_001, 2_000_000), (Next(host, 1_000_000)!.View, Next(host, 1_000_001)!.View)));
         Assert.Equal("b c r", NamesAt(C));
     }
 
@@ -178,7 +169,7 @@ public sealed class MemberHistoryTests
             };
             _hosts.TryAdd(host, (new(host, relays, (to, message) => _network.Enqueue((host, to, message))), relays));
             var history = _hosts[host].History;
-            history.OnAdopted(new(number, [.. hosts], [.. hosts.Select(_ => 1L)], [], [], A) { Protocol = _protocol });
+            history.OnAdopted(new(number, [.. hosts], [.. hosts.Select(_ => 1L)], [], [], A));
             foreach (var known in hosts)
                 history.OnIntroduced(known, new(known.Address[..1], "", 0));
             history.OnServing(number);
@@ -193,7 +184,7 @@ public sealed class MemberHistoryTests
         _now += time;
         foreach (var host in _hosts.Keys.Except(_silent))
             _hosts[host].History.Proceed(isServing: true, _now);
-        for (; _network.TryDequeue(out var sent); _messages++)
+        while (_network.TryDequeue(out var sent))
         {
             if (_silent.Contains(sent.To))
                 continue;

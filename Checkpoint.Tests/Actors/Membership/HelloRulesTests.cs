@@ -59,29 +59,19 @@ public sealed class HelloRulesTests
 
         Assert.StartsWith(typeof(HelloRules).Assembly.GetName().Version!.ToString(3), release.Value, StringComparison.Ordinal);
         var (mine, theirs) = (Hello("node1", "a:1", X) with { Limits = [release] }, Hello("node2", "b:1", X) with { Limits = [release with { Value = "0.0.9" }] });
-        Assert.Equal($"the release is {release.Value} here and 0.0.9 at node2 at b:1: they work together, for the time of an upgrade", HelloRules.Warning(mine, theirs));
+        Assert.Equal(
+            $"the release is {release.Value} here and 0.0.9 at node2 at b:1: mix releases only for the time of an upgrade",
+            HelloRules.Warning(mine, theirs));
         Assert.Null(HelloRules.Refusal(mine, theirs));
         Assert.Null(HelloRules.Warning(mine, mine));
-        theirs = theirs with { Limits = theirs.Limits.Add(new(HelloRules.Protocol, "2")) };
-        Assert.Equal($"the release is {release.Value} here and 0.0.9 at node2 at b:1: only the newer one stays", HelloRules.Warning(mine, theirs));
     }
 
-    [Theory(DisplayName = "A host of another protocol does not join a cluster; of two that start together the older one goes")]
-    [InlineData("1", "1", true, false)]
-    [InlineData("1", "2", true, true)]
-    [InlineData("2", "1", true, true)]
-    [InlineData("1", "2", false, true)]
-    [InlineData("2", "1", false, false)]
-    [InlineData("10", "9", false, false)]
-    public void Protocols(string mine, string theirs, bool isMember, bool isRefused)
+    [Fact(DisplayName = "Every hello states protocol 4, because 0.9 refuses any other")]
+    public void Protocol()
     {
-        var (own, other) = (Of("node1", mine), Of("node2", theirs));
-        if (isMember)
-            other = other with { IsMember = true };
+        var limits = HostConfiguration.From(NodeText.Parse(NodeText.Right)).Node.ComparedLimits();
 
-        Assert.Equal(isRefused ? $"the protocol between hosts is {mine} here and {theirs} at node2 at node2:1: it must be equal on all hosts" : null, HelloRules.Refusal(own, other));
-
-        static HostHello Of(string name, string protocol) => Hello(name, $"{name}:1", X) with { Limits = [new(HelloRules.Protocol, protocol)] };
+        Assert.Contains(new HostLimit("the protocol between hosts", "4"), limits);
     }
 
     [Fact(DisplayName = "Before anybody is refused for a journal that knows less it is read again: the first view may have been made meanwhile")]

@@ -31,12 +31,6 @@ public sealed class SeedRulesTests
     [InlineData("Differs 9, Same member", "goes on")]
     [InlineData("Closes 9", "waits")]
     [InlineData("Closes 9 known", "goes on")]
-    [InlineData("Older, Absent", "is refused")]
-    [InlineData("Older, Same", "is refused")]
-    [InlineData("Older, Pending", "waits")]
-    [InlineData("Older, Silent known", "waits")]
-    [InlineData("Older, Silent 3", "is refused")]
-    [InlineData("Older 9, Older 9, Same member", "goes on")]
     public void Start(string seeds, string expected) => Assert.Equal(
         expected, SeedRules.Refusal(Seeds(seeds)) is not null ? "is refused" : SeedRules.Awaited(Seeds(seeds)) is not null ? "waits" : "goes on");
 
@@ -54,7 +48,6 @@ public sealed class SeedRulesTests
     [InlineData("Refuses 90 known", false, true)]
     [InlineData("Closes 6", false, true)]
     [InlineData("Closes 99 known", false, false)]
-    [InlineData("Older 99", false, false)]
     [InlineData("Refuses 9, Same member", false, false)]
     [InlineData("Silent 9", false, false)]
     [InlineData("Silent", true, true)]

@@ -219,15 +219,13 @@ public sealed class SessionCheckTests
         Assert.False(Compares(OpenSaf));
     }
 
-    [Theory(DisplayName = "From protocol 7 on, a vendor's open takes the current retention, and openais creates sections without an active replica")]
-    [InlineData(Profile.OpenAis, 7, true, true)]
-    [InlineData(Profile.OpenSaf, 7, true, false)]
-    [InlineData(Profile.Strict, 7, false, false)]
-    [InlineData(Profile.OpenAis, 6, false, false)]
-    [InlineData(Profile.OpenSaf, 6, false, false)]
-    public void Vendor_rules(Profile profile, int protocol, bool takesCurrentRetention, bool createsWithoutActive)
+    [Theory(DisplayName = "A vendor's open takes the current retention, and openais creates sections without an active replica")]
+    [InlineData(Profile.OpenAis, true, true)]
+    [InlineData(Profile.OpenSaf, true, false)]
+    [InlineData(Profile.Strict, false, false)]
+    public void Vendor_rules(Profile profile, bool takesCurrentRetention, bool createsWithoutActive)
     {
-        var driver = new SessionDriver(SessionDriver.Rules(profile, AisVersion.B11)) { Protocol = protocol };
+        var driver = new SessionDriver(SessionDriver.Rules(profile, AisVersion.B11));
         var handle = driver.Open().Handle;
 
         driver.Send(new Open(new CheckpointName("safCkpt=a"), OpenFlags.Create, SessionDriver.Synchronous));

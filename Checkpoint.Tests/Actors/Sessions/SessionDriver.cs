@@ -31,12 +31,8 @@ internal sealed class SessionDriver
         {
             ClientRepeatsChanges = clientRepeatsChanges,
             IsCLibrary = isCLibrary,
-            HasVendorRules = () => Protocol >= ProtocolFor.VendorRules,
         };
     }
-
-    /// <summary>The host protocol of the cluster.</summary>
-    public int Protocol { get; set; } = HostProtocol.Version;
 
     /// <summary>How much of what the host's heap may have is in use; seen at the next <see cref="MemoryWatch.Tick"/>.</summary>
     public long HeapPercent { get; set; }

@@ -33,9 +33,14 @@ internal static class HostMessageSamples
     [
         ("beat", new Beat(7, 100, true, false, true, [A, B], [B], 1L << 40, true, 99) { LacksShard = true }),
         ("beat-ack", new BeatAck(7, 100, 1_700)),
-        ("row", new Row(7, new View(7, [A, B], [1, 7], [A], [], A) { Cluster = new Guid("00112233-4455-6677-8899-aabbccddeeff") })),
+        ("row", new Row(7, new View(7, [A, B], [1, 7], [A], [], A)
+        {
+            Cluster = new Guid("00112233-4455-6677-8899-aabbccddeeff"),
+            Protocol = 4,
+        })),
         ("beat-store", new Beat(7, 100, true, false, true, [], [], 0, false, 0) { Store = Store, IsStoreFailing = true }),
-        ("row-keepers", new Row(7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, RequiredStores = [RequiredStore] })),
+        ("row-keepers", new Row(
+            7, new View(7, [A], [7], [], [], A) { Cluster = Two.Value, RequiredStores = [RequiredStore], Protocol = 4 })),
         ("recover-offer", new Recover(7, IdleForm.Summaries) { WantsInventory = true }),
         ("v5-logs", new Logs(7, [], []) { LeasesLeft = 550 }),
         ("v6-gossip-verdict", new GossipVerdict(7, B)),

@@ -26,7 +26,7 @@ public sealed class PeerMessageTests
         Views = [new(1, 2, IsComplete: true, "r")],
     };
 
-    /// <summary>Each message, the hello that release 0.4 sends for it, if any, and the bytes behind its sender in protocol 6.</summary>
+    /// <summary>Each message, the hello that a host of 0.9 sends for it before its first view, and the bytes behind its sender.</summary>
     private static readonly (PeerMessage Message, HostHello? Hello, byte Kind, string Fields)[] Samples =
     [
         (new Query(A, "n"), Hello(false, "n"), 2, "010000006E"),
@@ -65,21 +65,14 @@ public sealed class PeerMessageTests
     [Fact(DisplayName = "Every kind of message has a sample")]
     public void Complete() => Assert.Equal(typeof(PeerMessage).GetNestedTypes().ToHashSet(), [.. Samples.Select(sample => sample.Message.GetType())]);
 
-    [Theory(DisplayName = "Before protocol 6, each message is the hello that release 0.4 sends, and is read back from it")]
-    [InlineData(4)]
-    [InlineData(5)]
-    public void As_hellos(int protocol) => Assert.All(Samples.Where(sample => sample.Hello is not null), sample =>
-    {
-        var bytes = HostHelloCodec.Encode(sample.Hello!);
+    [Fact(DisplayName = "Each message is also read from the hello that a host of 0.9 sends for it before its first view")]
+    public void As_hellos() => Assert.All(
+        Samples.Where(sample => sample.Hello is not null), sample => AssertReads(sample.Message, HostHelloCodec.Encode(sample.Hello!)));
 
-        Assert.Equal(bytes, PeerMessageCodec.Encode(sample.Message, protocol));
-        AssertReads(sample.Message, bytes);
-    });
-
-    [Fact(DisplayName = "In protocol 6, each message has bytes of its own, and none is read from a part of them")]
+    [Fact(DisplayName = "Each message has bytes of its own, and none is read from a part of them")]
     public void Typed() => Assert.All(Samples, sample =>
     {
-        var bytes = PeerMessageCodec.Encode(sample.Message, 6);
+        var bytes = PeerMessageCodec.Encode(sample.Message);
 
         Assert.Equal($"{sample.Kind:X2}03000000613A310700000000000000{sample.Fields}", Convert.ToHexString(bytes));
         AssertReads(sample.Message, bytes);
@@ -87,7 +80,7 @@ public sealed class PeerMessageTests
             Assert.Throws<WireFormatException>(() => PeerMessageCodec.Decode(bytes.AsMemory(0, length)));
     });
 
-    [Fact(DisplayName = "The fields of a hello travel as the keys of release 0.4, and are not among the compared settings")]
+    [Fact(DisplayName = "The fields of a hello travel as keys, and are not among the compared settings")]
     public void Fields()
     {
         var plain = Hello(true, "n", new HostLimit("k", "v"));
@@ -120,7 +113,7 @@ public sealed class PeerMessageTests
         if (expected is CloseUnused or TurnWanted)
             Assert.Equal(expected, read); // Equivalent cannot read the span of a name.
         else if (read is Subscribers subscribers)
-            Assert.Equal(bytes, PeerMessageCodec.Encode(subscribers, HostProtocol.Version));
+            Assert.Equal(bytes, PeerMessageCodec.Encode(subscribers));
         else
             Assert.Equivalent(expected, read, strict: true);
     }

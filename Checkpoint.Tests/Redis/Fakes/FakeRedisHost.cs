@@ -97,7 +97,7 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public void Send(HostId peer, PeerMessage message)
     {
-        var bytes = PeerMessageCodec.Encode(message, HostProtocol.Version);
+        var bytes = PeerMessageCodec.Encode(message);
         if (!IsMute && Others.TryGetValue(peer, out var server))
             server.Host.Post(() => server.Receive((PeerMessage)PeerMessageCodec.Decode(bytes)));
     }

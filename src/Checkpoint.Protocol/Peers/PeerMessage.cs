@@ -1,8 +1,7 @@
 namespace Checkpoint.Protocol;
 
 /// <summary>
-/// What the actors of two hosts say to each other over Akka.Remote, outside the replication protocol. Any of them may be lost. Before host
-/// protocol 6 they travel as hellos (<see cref="HelloKeys"/>).
+/// What the actors of two hosts say to each other over Akka.Remote, outside the replication protocol. Any of them may be lost.
 /// </summary>
 /// <param name="Sender">The run that sends it.</param>
 public abstract record PeerMessage(HostId Sender)
@@ -19,8 +18,7 @@ public abstract record PeerMessage(HostId Sender)
     }
 
     /// <summary>
-    /// Asks a host to leave, unless it has a last replica. It answers that it drains, or with <see cref="DrainRefused"/>. Release 0.3 does
-    /// nothing, and answers with a <see cref="MissingReport"/>.
+    /// Asks a host to leave, unless it has a last replica. It answers that it drains, or with <see cref="DrainRefused"/>.
     /// </summary>
     public sealed record DrainIfSafe(HostId Sender, string NodeName) : PeerMessage(Sender);
 
@@ -44,7 +42,7 @@ public abstract record PeerMessage(HostId Sender)
     /// <summary>The sender gives way to a second cluster, and the hosts of its view must stop serving too. It repeats this while that lasts.</summary>
     public sealed record Yielding(HostId Sender, string NodeName, string Reason) : PeerMessage(Sender);
 
-    /// <summary>Asks a host to close a checkpoint that it keeps open for Redis clients, unless one is connected. It needs protocol 6.</summary>
+    /// <summary>Asks a host to close a checkpoint that it keeps open for Redis clients, unless one is connected.</summary>
     public sealed record CloseUnused(HostId Sender, CheckpointName Name) : PeerMessage(Sender);
 
     /// <summary>Counts of the sender's Redis subscribers that have changed. It is repeated until <see cref="SubscribersConfirmed"/> comes.</summary>
@@ -58,7 +56,7 @@ public abstract record PeerMessage(HostId Sender)
     /// <summary>A blocked Redis client of the sender has lost so many elements of a key to other clients, and should get the next one.</summary>
     public sealed record TurnWanted(HostId Sender, CheckpointName Name, SectionId Key, int Losses) : PeerMessage(Sender);
 
-    /// <summary>The sender's live page is open. It is answered by <see cref="Summary"/>, and both need protocol 8.</summary>
+    /// <summary>The sender's live page is open. It is answered by <see cref="Summary"/>.</summary>
     public sealed record SummaryQuery(HostId Sender) : PeerMessage(Sender);
 
     public sealed record Summary(HostId Sender, HostSummary Figures) : PeerMessage(Sender);

@@ -30,17 +30,14 @@ public static class PeerMessageCodec
         Summary = 16,
     }
 
-    /// <summary>Encodes the message as the cluster's protocol has it.</summary>
-    public static byte[] Encode(PeerMessage message, int protocol)
+    public static byte[] Encode(PeerMessage message)
     {
-        if (protocol < ProtocolFor.PeerMessages)
-            return HostHelloCodec.Encode(HelloKeys.ToHello(message));
         var to = new WireWriter();
         Write(to, message);
         return to.ToArray();
     }
 
-    /// <summary>Reads the forms of all protocols.</summary>
+    /// <summary>It also reads the hellos that a host of 0.9 sends for these messages until it has adopted a view.</summary>
     /// <returns>A <see cref="PeerMessage"/>, or a <see cref="HostHello"/> that stands for none.</returns>
     /// <exception cref="WireFormatException">The bytes are neither.</exception>
     public static object Decode(ReadOnlyMemory<byte> bytes)

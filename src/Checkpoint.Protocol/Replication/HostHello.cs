@@ -16,7 +16,7 @@ public sealed record HostHello(bool IsAnswer, HostId Sender, string NodeName, Gu
     /// <summary>A view has taken the sender in.</summary>
     public bool IsMember { get; init; }
 
-    /// <summary>The sender wants <see cref="Seed"/> in the answer. Older releases ignore that.</summary>
+    /// <summary>The sender wants <see cref="Seed"/> in the answer.</summary>
     public bool AsksSeed { get; init; }
 
     /// <summary>Only in the answer to <see cref="AsksSeed"/>.</summary>

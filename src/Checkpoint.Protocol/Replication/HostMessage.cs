@@ -50,11 +50,11 @@ public abstract record HostMessage(long View)
     public sealed record Row(long View, View Latest) : HostMessage(View);
 
     /// <summary>
-    /// From protocol 6 on, with each heartbeat: the sender's gossip has found this host unreachable for long, and reaches all others of the view.
+    /// With each heartbeat: the sender's gossip has found this host unreachable for long, and reaches all others of the view.
     /// </summary>
     public sealed record GossipVerdict(long View, HostId Unreachable) : HostMessage(View);
 
-    // ---- Slow hosts, from protocol 8 on. ----
+    // ---- Slow hosts. ----
 
     /// <summary>To each host of the view, about once per second.</summary>
     /// <param name="Delays">The sender's delay to each host, in the order of the view.</param>
@@ -89,7 +89,7 @@ public abstract record HostMessage(long View)
     /// <param name="State">For the operator: the reason, the delays and the time that is left.</param>
     public sealed record OnProbation(long View, string State) : HostMessage(View);
 
-    // ---- The membership that programs see, from protocol 6 on. The agent passes these on, and its machine never sees them. ----
+    // ---- The membership that programs see. The agent passes these on, and its machine never sees them. ----
 
     /// <summary>From the first host of a started view, until a <see cref="MemberReport"/> confirms it.</summary>
     /// <param name="Committed">The newest change that all hosts have accepted. Programs see no later one.</param>
@@ -130,7 +130,7 @@ public abstract record HostMessage(long View)
         /// <summary>Null unless it was asked for, and the sender can restore all that its store has.</summary>
         public StoreInventory? Inventory { get; init; }
 
-        /// <summary>Nanoseconds until no evicted host has a lease that the sender renewed; null if unknown, and in protocol 4.</summary>
+        /// <summary>Nanoseconds until no evicted host has a lease that the sender renewed; null if unknown.</summary>
         public long? LeasesLeft { get; init; }
     }
 
@@ -236,10 +236,10 @@ public abstract record HostMessage(long View)
         PastExpiration Past, ContentOp Op)
         : HostMessage(View)
     {
-        /// <summary>It is ordered even if the checkpoint has no active replica. Only with <see cref="ProtocolFor.VendorRules"/>.</summary>
+        /// <summary>It is ordered even if the checkpoint has no active replica.</summary>
         public bool NeedsNoActive { get; init; }
 
-        /// <summary>It is null before <see cref="ProtocolFor.RepeatedChanges"/>.</summary>
+        /// <summary>Its place among the unanswered changes of its session.</summary>
         internal ChangeWindow? Window { get; init; }
     }
 
@@ -351,10 +351,10 @@ public abstract record QueryBody
     /// <param name="Size">Bytes at most, or <see cref="ReadElement.Whole"/>.</param>
     public sealed record ReadSection(SectionId Id, long Size) : Read([new ReadElement(Id, 0, Size)]);
 
-    /// <summary>In protocol 5: see <see cref="SessionProtocol.Lookup"/>.</summary>
+    /// <summary>See <see cref="SessionProtocol.Lookup"/>.</summary>
     public sealed record Lookup(IReadOnlyList<ReadElement> Elements) : Read(Elements);
 
-    /// <summary>In protocol 5: see <see cref="SessionProtocol.Scan"/>.</summary>
+    /// <summary>See <see cref="SessionProtocol.Scan"/>.</summary>
     public sealed record Scan(uint Cursor) : QueryBody;
 
     public sealed record Describe : QueryBody;

@@ -10,12 +10,11 @@ public static class HostProtocol
     /// </summary>
     public const int Version = 10;
 
-    /// <summary>The oldest protocol that this release speaks.</summary>
-    public const int Oldest = 4;
+    /// <summary>
+    /// The oldest protocol that this release speaks, which is the newest of the last release, 0.9. A stopped cluster is raised to it.
+    /// </summary>
+    public const int Oldest = 10;
 
-    /// <summary>The protocol of release 0.3. It is implied by views and hosts that name none, and every hello states it.</summary>
+    /// <summary>The protocol of the view rows 1 to 3, which name none. Every hello states it, because 0.9 refuses any other.</summary>
     public const int Implied = 4;
-
-    /// <summary>Kept for programs that were built against release 0.5. New code names a feature of <see cref="ProtocolFor"/>.</summary>
-    public const int Sixth = 6;
 }

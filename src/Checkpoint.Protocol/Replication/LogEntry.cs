@@ -51,7 +51,7 @@ public abstract record LogBody
     /// <summary>Collocated: the host is an AIS replica from now on.</summary>
     public sealed record ReplicaAdded(HostId Host) : LogBody;
 
-    /// <summary>R6, in protocol 5: <see cref="HostId.Remote"/> is the active replica from now on. The primary stays where it is.</summary>
+    /// <summary>R6: <see cref="HostId.Remote"/> is the active replica from now on. The primary stays where it is.</summary>
     public sealed record RemoteActive : LogBody;
 
     /// <summary>The newcomer holds everything before this; it counts from now on.</summary>

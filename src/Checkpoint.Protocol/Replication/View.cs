@@ -26,10 +26,10 @@ public sealed record View(
     /// <summary>The stores of its hosts, and those of earlier views that may have content which no later one has. Empty where hosts have no store.</summary>
     public ImmutableArray<RequiredStore> RequiredStores { get; init; } = [];
 
-    /// <summary>The protocol that its hosts speak. Only <c>checkpoint upgrade</c> raises it.</summary>
-    public int Protocol { get; init; } = HostProtocol.Implied;
+    /// <summary>The protocol that its hosts speak. Only <c>checkpoint upgrade</c> raises it while the cluster runs.</summary>
+    public int Protocol { get; init; } = HostProtocol.Oldest;
 
-    /// <summary>From protocol 6 on: the host that gossip's verdict has evicted, until the cluster is whole again.</summary>
+    /// <summary>The host that gossip's verdict has evicted, until the cluster is whole again.</summary>
     public GossipEviction? GossipEviction { get; init; }
 
     public bool Contains(HostId host) => IndexOf(host) >= 0;

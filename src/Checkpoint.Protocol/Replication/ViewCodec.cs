@@ -14,6 +14,11 @@ public static class ViewCodec
     /// <summary>Without the cluster's identity.</summary>
     private const byte VersionBefore = 1;
 
+    /// <summary>From this version on, the first byte of a row is its protocol.</summary>
+    private const byte FirstNumbered = 5;
+
+    private const byte FirstWithEviction = 6;
+
     /// <summary>The least that a host takes: an empty address and a uid.</summary>
     private const int HostMinBytes = 12;
 
@@ -34,11 +39,12 @@ public static class ViewCodec
     }
 
     /// <summary>Works for the rows of later releases too.</summary>
-    public static int ProtocolOf(ReadOnlySpan<byte> row) => row is [>= ProtocolFor.NumberedViews, ..] ? row[0] : HostProtocol.Implied;
+    public static int ProtocolOf(ReadOnlySpan<byte> row) => row is [>= FirstNumbered, ..] ? row[0] : HostProtocol.Implied;
 
+    /// <summary>It writes every version, because a starting host may pass on or repair an old row.</summary>
     public static void Write(WireWriter writer, View view)
     {
-        var version = view.Protocol >= ProtocolFor.NumberedViews ? checked((byte)view.Protocol)
+        var version = view.Protocol >= FirstNumbered ? checked((byte)view.Protocol)
             : view.RequiredStores.IsEmpty ? VersionWithoutStores : Version;
         writer.U8(version);
         writer.Guid(view.Cluster);
@@ -51,7 +57,7 @@ public static class ViewCodec
         writer.Host(view.Proposer);
         if (version >= Version)
             StoreWire.Write(writer, view.RequiredStores);
-        if (version >= ProtocolFor.GossipEvictions)
+        if (version >= FirstWithEviction)
             Write(writer, view.GossipEviction);
     }
 
@@ -60,7 +66,7 @@ public static class ViewCodec
         var version = reader.U8();
         if (version is < VersionBefore or HostProtocol.Implied or > HostProtocol.Version)
             throw new WireFormatException(
-                $"view of version {version}, this host reads {VersionBefore} to {Version} and {ProtocolFor.NumberedViews} to {HostProtocol.Version}");
+                $"view of version {version}, this host reads {VersionBefore} to {Version} and {FirstNumbered} to {HostProtocol.Version}");
         var cluster = version == VersionBefore ? Guid.Empty : reader.Guid();
         var number = reader.I64();
         var hosts = ReadHosts(ref reader);
@@ -72,7 +78,7 @@ public static class ViewCodec
             Cluster = cluster,
             Protocol = ProtocolOf([version]),
             RequiredStores = version >= Version ? StoreWire.ReadRequiredStores(ref reader) : [],
-            GossipEviction = version >= ProtocolFor.GossipEvictions && reader.Bool() ? new(reader.Host(), reader.I32()) : null,
+            GossipEviction = version >= FirstWithEviction && reader.Bool() ? new(reader.Host(), reader.I32()) : null,
         };
     }
 

@@ -24,7 +24,7 @@ internal static class SecretHandshake
     private const int HelloBytes = 4 + 1 + 1 + 32;
     private const int ProofBytes = 32;
 
-    /// <summary>Sent in the place of a proof: the two go on in a <see cref="Tunnel"/>. An earlier release takes it for a wrong proof.</summary>
+    /// <summary>Sent in the place of a proof: the two go on in a <see cref="Tunnel"/>.</summary>
     private static readonly byte[] TunnelWanted = "prove it again, inside a tunnel."u8.ToArray();
 
     /// <param name="port">That was connected to.</param>
@@ -45,8 +45,7 @@ internal static class SecretHandshake
         }
         catch (Exception e) when (e is IOException or SocketException or AuthenticationException)
         {
-            throw new OtherSecretException(
-                ", or is behind a forwarded port and broke off the handshake, as a busy host or one of an earlier release does");
+            throw new OtherSecretException(", or is behind a forwarded port and broke off the handshake, as a busy host does");
         }
 
         throw new OtherSecretException();

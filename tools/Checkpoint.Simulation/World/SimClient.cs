@@ -255,7 +255,7 @@ public sealed class SimClient
     private long Deadline()
     {
         var drawn = Math.Max(_world.Random.Between(300, 2500), _world.Profile.Slices && !_world.IsFaulty ? 2500 : 0);
-        var isPatient = drawn % 3 == 0 && _world.Profile is { FirstProtocol: >= ProtocolFor.RepeatedChanges, Disks: false };
+        var isPatient = drawn % 3 == 0 && !_world.Profile.Disks;
         return _host.ClockAt(_world.Time) + (isPatient ? 60 * Second : drawn * Millisecond);
     }
 

@@ -68,8 +68,8 @@ public sealed class SimFirewall(SimWorld world)
         var row = world.Journal.Newest!;
         var expected = world.Profile.Firewall switch
         {
-            FirewallKind.One when row.Protocol >= ProtocolFor.GossipEvictions => Math.Max(2, hosts - 1),
-            FirewallKind.One or FirewallKind.All => hosts,
+            FirewallKind.One => Math.Max(2, hosts - 1),
+            FirewallKind.All => hosts,
             _ => row.Hosts.Length,
         };
         if (row.Hosts.Length != expected)

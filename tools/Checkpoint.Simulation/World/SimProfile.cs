@@ -136,7 +136,7 @@ public sealed record SimProfile
             ScheduleKind.Disks => drawn with { Hosts = 1 + (int)(seed % 4), Disks = true, Slices = seed % 3 == 1, FaultTime = 3 * Second },
             ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
             ScheduleKind.Standbys => Of(ScheduleKind.Disks, seed) with { Standbys = 2 },
-            ScheduleKind.Upgrades => drawn with { FirstProtocol = EarlierProtocol(seed), Upgrades = true, Crashes = 2 },
+            ScheduleKind.Upgrades => drawn with { FirstProtocol = SimUpgrades.Earlier, Upgrades = true, Crashes = 2 },
             ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
             ScheduleKind.Transactions => drawn with { Transactors = 2, Slices = seed % 2 == 0 },
             ScheduleKind.Redis => drawn with { RedisClients = 3, Slices = seed % 4 == 0 },
@@ -189,8 +189,4 @@ public sealed record SimProfile
             FaultTime = (sickness is SicknessKind.Moving or SicknessKind.Needed ? 6 : 4) * Second,
         };
     }
-
-    /// <summary>The seed is divided by three first, because its remainder already decides <see cref="Gathers"/>.</summary>
-    private static int EarlierProtocol(ulong seed) =>
-        Protocol.HostProtocol.Oldest + (int)(seed / 3 % (Protocol.HostProtocol.Version - Protocol.HostProtocol.Oldest));
 }

@@ -55,8 +55,7 @@ public sealed class SimRedis(SimWorld world)
         for (var count = 0; count < world.Profile.RedisClients; count++)
         {
             SendLater(host);
-            if (Workload.HasLists)
-                WaitLater(host);
+            WaitLater(host);
         }
     }
 

@@ -16,15 +16,8 @@ internal sealed class SimRedisWorkload(SimWorld world)
 
     public static string[] Strings { get; } = [.. Counters, .. Registers];
 
-    /// <summary>The model knows no refusals, so clients use only the types that the cluster's first protocol has.</summary>
-    public bool HasLists => world.Profile.FirstProtocol >= ProtocolFor.Collections;
-
     /// <summary>The id that a consumer has got last.</summary>
     public string LastDelivered { get; set; } = "0-0";
-
-    private bool HasStreams => world.Profile.FirstProtocol >= ProtocolFor.Streams;
-
-    private bool HasGroups => world.Profile.FirstProtocol >= ProtocolFor.ConsumerGroups;
 
     private static string[] Keys { get; } = [.. Strings, .. Lists, Stream];
 
@@ -34,16 +27,16 @@ internal sealed class SimRedisWorkload(SimWorld world)
     /// <param name="mayPush">Long pipelines would fill the lists, so that nobody had to wait.</param>
     public string[] NextLines(bool mayPush)
     {
-        if (HasGroups && mayPush && Random.Chance(0.2))
+        if (mayPush && Random.Chance(0.2))
             return NextOfGroup();
         return Random.Chance(0.85) ? [NextCommand(mayPush)] : NextTransaction(mayPush);
     }
 
     /// <summary>In a transaction, a blocking command only looks once.</summary>
     public string[] NextTransaction(bool mayPush) =>
-        [NextCommand(mayPush), HasLists && Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
+        [NextCommand(mayPush), Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
 
-    public string NextWatched() => HasGroups && Random.Chance(0.6) ? Jobs : Random.Pick(Keys);
+    public string NextWatched() => Random.Chance(0.6) ? Jobs : Random.Pick(Keys);
 
     public string NextWait()
     {
@@ -52,10 +45,10 @@ internal sealed class SimRedisWorkload(SimWorld world)
         var first = Random.Below(2);
         return Random.Below(100) switch
         {
-            < 20 when HasGroups => $"xreadgroup group g c{first} count 1 block {(isEndless ? 0 : 100)} streams {Jobs} >",
+            < 20 => $"xreadgroup group g c{first} count 1 block {(isEndless ? 0 : 100)} streams {Jobs} >",
             < 40 => $"blpop {Lists[first]} {seconds}",
             < 55 => $"blpop {Lists[first]} {Lists[1 - first]} {seconds}",
-            >= 75 when HasStreams => $"xread block {(isEndless ? 0 : 100)} streams {Stream} {world.Wall / SimProfile.Millisecond}-0",
+            >= 75 => $"xread block {(isEndless ? 0 : 100)} streams {Stream} {world.Wall / SimProfile.Millisecond}-0",
             _ => $"blmove {Lists[first]} {Lists[1 - first]} left right {seconds}",
         };
     }
@@ -76,8 +69,8 @@ internal sealed class SimRedisWorkload(SimWorld world)
 
     private string NextRead() => Random.Below(100) switch
     {
-        >= 85 when HasStreams => $"xrange {Stream} - +",
-        >= 70 when HasLists => $"lrange {Random.Pick(Lists)} 0 -1",
+        >= 85 => $"xrange {Stream} - +",
+        >= 70 => $"lrange {Random.Pick(Lists)} 0 -1",
         >= 60 => $"pexpiretime {Random.Pick(Keys)}",
         _ => $"get {Random.Pick(Strings)}",
     };
@@ -87,10 +80,10 @@ internal sealed class SimRedisWorkload(SimWorld world)
         _lastValue++;
         return Random.Below(100) switch
         {
-            < 20 when mayPush && HasLists => $"rpush {Random.Pick(Lists)} {_lastValue}",
+            < 20 when mayPush => $"rpush {Random.Pick(Lists)} {_lastValue}",
             < 50 => $"set {Random.Pick(Registers)} {_lastValue}",
             < 65 => $"incr {Random.Pick(Counters)}",
-            < 77 when HasStreams => $"xadd {Stream} maxlen 4 * f {_lastValue}",
+            < 77 => $"xadd {Stream} maxlen 4 * f {_lastValue}",
             < 85 => $"set {Random.Pick(Registers)} {_lastValue} px {NextLifetime()}",
             < 90 => $"set {Random.Pick(Registers)} {_lastValue} px {NextLifetime()} nx",
             < 97 => $"pexpire {Random.Pick(Keys)} {NextLifetime()}",

@@ -17,7 +17,7 @@ public sealed class SimRemotes(SimWorld world)
     internal List<IncarnationState> Checkpoints { get; } = [];
 
     /// <summary>Null before protocol 6.</summary>
-    internal SimMembers? Members { get; } = world.Profile is { RemoteClients: > 0, FirstProtocol: >= ProtocolFor.MemberRelays } ? new(world) : null;
+    internal SimMembers? Members { get; } = world.Profile.RemoteClients > 0 ? new(world) : null;
 
     /// <summary>Writes that were acknowledged.</summary>
     public int Writes { get; internal set; }

@@ -118,7 +118,7 @@ public sealed class SimSickness(SimWorld world)
     {
         if (!IsOnlyFault)
             return;
-        var mayLeave = world.Profile is { Hosts: > 2, FirstProtocol: >= ProtocolFor.SlowHosts };
+        var mayLeave = world.Profile.Hosts > 2;
         var hasLasted = world.Time - _beganAt > 3 * Second;
         if (Kind is SicknessKind.Delay or SicknessKind.Link && mayLeave && hasLasted && Leaves == 0 && !_hasStayed)
             world.Checker.Fail("L3", $"no host has left for the sickness {Kind} of host{_slot}");

@@ -37,7 +37,6 @@ public sealed partial class SimWorld
     private const int OrderBits = 24;
 
     private readonly SimMap _map;
-    private readonly SimUpgrades _upgrades;
     private readonly SimFirewall _firewall;
     private ulong _lastReadId;
     /// <summary>Moments, and for events of one moment the order in which they were asked for.</summary>
@@ -59,7 +58,7 @@ public sealed partial class SimWorld
         (Checker, Owners, Counters, Names) = (new SimChecker(this), new SimOwners(this), new SimCounters(this), new SimNames(this));
         Remotes = new SimRemotes(this);
         _map = new SimMap(Checker);
-        _upgrades = new SimUpgrades(this);
+        Upgrades = new SimUpgrades(this);
         _firewall = new SimFirewall(this);
         Sickness = new SimSickness(this);
         Stores = profile.Disks ? new SimStores(this) : null;
@@ -90,6 +89,8 @@ public sealed partial class SimWorld
     public SimRemotes Remotes { get; }
 
     public SimSickness Sickness { get; }
+
+    public SimUpgrades Upgrades { get; }
 
     /// <summary>Null where hosts have none.</summary>
     public SimStores? Stores { get; }
@@ -263,6 +264,7 @@ public sealed partial class SimWorld
             ContentFault = (step, _, op) => Throw(host, step, op),
             ArrivalPatience = Profile.ArrivalPatience,
             FirstProtocol = Profile.FirstProtocol,
+            OldestProtocol = Upgrades.DrawOldestProtocol(id),
             Health = Sickness.OptionsOf(slot),
         };
         if (Profile.Idles)
@@ -279,7 +281,7 @@ public sealed partial class SimWorld
         Hosts.Add(host);
         Tick(host);
         Started(host);
-        _upgrades.OnStarted(host);
+        Upgrades.OnStarted(host);
         _firewall.OnStarted(host);
         At(Random.Between(20, 200) * Millisecond, TellMembership);
     });
@@ -306,13 +308,14 @@ public sealed partial class SimWorld
         foreach (var host in members)
         {
             HostId[] unreachable = [.. members.Where(other => _firewall.Separates(host, other)).Select(other => other.Id)];
-            Step(host, new MachineInput.Membership(up, unreachable) { Releases = up.ToDictionary(id => id, _upgrades.ReleaseOf) });
+            Step(host, new MachineInput.Membership(up, unreachable) { Releases = up.ToDictionary(id => id, Upgrades.ReleaseOf) });
         }
     }
 
     private void CarryOut(SimHost host, MachineOutput output)
     {
         Sickness.OnOutput(host, output);
+        Upgrades.OnOutput(host, output);
         switch (output)
         {
             case MachineOutput.Continue:
@@ -346,7 +349,7 @@ public sealed partial class SimWorld
                 _map.Take(host, map.Message);
                 break;
             case MachineOutput.Reply { Caller: SimUpgrades } reply:
-                _upgrades.OnReply(reply.Message);
+                Upgrades.OnReply(reply.Message);
                 break;
             case MachineOutput.Reply { Caller: SimRemoteSession session } reply:
                 session.OnReply(reply.Message);
@@ -368,7 +371,7 @@ public sealed partial class SimWorld
     private void OnRow(View row)
     {
         Checker.OnRow(row);
-        _upgrades.OnRow(row);
+        Upgrades.OnRow(row);
         _firewall.OnRow(row);
         Sickness.OnRow(row);
         Names.OnView();

@@ -43,17 +43,6 @@ public sealed class BatchTests
         Assert.Equal((status, index, 2), (result.Status, result.ErroneousIndex, pump.Status(0, checkpoint).Position));
     }
 
-    [Fact(DisplayName = "Before the protocol is raised a batch is refused, and the answer names the command that raises it")]
-    public void Protocol()
-    {
-        var pump = new MachinePump(2, MachinePump.Options with { FirstProtocol = 4 });
-
-        var result = pump.Change(1, pump.Create(0, Attributes), Batch(1, ["a", "b"]));
-
-        Assert.Equal(AisStatus.NotSupported, result.Status);
-        Assert.Contains("checkpoint upgrade", result.Reason, StringComparison.Ordinal);
-    }
-
     private static ContentOp.Transaction Batch(int bytes, string[] ids) => new([], [.. ids.Select((id, index) =>
         new ContentOp.CreateSection(new(System.Text.Encoding.ASCII.GetBytes(id)), AisTime.End, Enumerable.Repeat((byte)index, bytes).ToArray()))]);
 }

@@ -98,19 +98,6 @@ public sealed class TransactionTests
             1, (number, deadline) => new ReplicaAgentProtocol.Change(number, _checkpoint, loser, 1, transaction with { AsksPriority = true }, deadline)).Status;
     }
 
-    [Fact(DisplayName = "Only protocol 7 has transactions of more than 10,240 conditions or changes")]
-    public void Long_needs_protocol_7()
-    {
-        Assert.Equal((ProtocolFor.Transactions, ProtocolFor.LargeTransactions), (ProtocolOf(10_240), ProtocolOf(10_241)));
-
-        int ProtocolOf(int count)
-        {
-            ReplicaAgentProtocol.ICommand change = new ReplicaAgentProtocol.Change(
-                1, _checkpoint, default, 1, new ContentOp.Transaction([], Names(count).ConvertAll(name => new ContentOp.DeleteSection(name))), 0);
-            return change.Protocol;
-        }
-    }
-
     [Fact(DisplayName = "A scan lists each lasting section once, on changing hosts, while the table grows and shrinks")]
     [Trait("Category", "Long")]
     public void Scan()
