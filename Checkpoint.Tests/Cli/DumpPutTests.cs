@@ -1,5 +1,6 @@
 using Checkpoint.Cli;
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 
 namespace Checkpoint.Tests.Cli;
 
@@ -39,6 +40,37 @@ public sealed class DumpPutTests
 
             """,
             run.Out);
+    }
+
+    [Fact(DisplayName = "dump prints the elements of a collection also through a host that is catching up, and so lists no Redis keys")]
+    public async Task Dump_while_catching_up()
+    {
+        var list = (ElementList)CollectionValue.Empty(KeyType.List);
+        list.Insert(0, "job"u8.ToArray());
+        var (type, data) = list.Encode();
+        var scan = new WireWriter();
+        scan.U32(0);
+        scan.Section("b");
+        new SectionFacts(1, AisTime.End, data.Length, new(type, Fencing: 1)).Write(scan);
+        var steps = 0;
+        await using var host = new FakeGateway(request => request.Command is SessionProtocol.IterationNext && steps++ > 0
+            ? [new SessionProtocol.Answer(request.Id, AisStatus.NoSections)]
+            : [new SessionProtocol.Answer(request.Id, AisStatus.Ok, Body: BodyOf(request.Command))]);
+
+        var run = await CliRun.OfAsync("dump", "words", "--socket", host.Path);
+
+        Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
+        Assert.Contains("  job", run.Out.Split('\n'));
+
+        SessionProtocol.Result? BodyOf(SessionProtocol.Command command) => command switch
+        {
+            SessionProtocol.Open => new SessionProtocol.Opened(7, Samples.Incarnation, RedisKeys.Attributes),
+            SessionProtocol.IterationNext => new SessionProtocol.Sections([Samples.Sections[0]]),
+            SessionProtocol.ListTaggedCheckpoints => new SessionProtocol.CheckpointList([]),
+            SessionProtocol.Scan => new SessionProtocol.Data([scan.Written]),
+            SessionProtocol.Read => new SessionProtocol.Data([data]),
+            _ => Samples.Answer(command),
+        };
     }
 
     [Fact(DisplayName = "get of a section that is not there names it and writes nothing")]

@@ -72,7 +72,7 @@ internal static class Samples
         SessionProtocol.GetNodeRedis => new SessionProtocol.NodeRedis([], []),
         SessionProtocol.GetNodeDelays => new SessionProtocol.NodeDelays([]),
         MirrorProtocol.GetMirrors => new MirrorProtocol.NodeMirrors(Guid.Empty, 0, 0, []),
-        SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints => new SessionProtocol.CheckpointList([]),
+        SessionProtocol.ListVersion3Checkpoints => new SessionProtocol.CheckpointList([]),
         SessionProtocol.GetNodeLoss => new SessionProtocol.NodeLoss(null),
         SessionProtocol.GetNodeStore => new SessionProtocol.NodeStore("", null, SaveLevel.Memory),
         SessionProtocol.GetTakeovers => new SessionProtocol.Takeovers(

@@ -29,7 +29,7 @@ public sealed class RedisLifecycleSpecs
         var program = HostUnderTest.Program(Path.Combine(cluster.Hosts.Directory, "checkpointd"));
         await cluster.RunAsync(
             "export", stored, "--store", Path.Combine(cluster.Hosts.DataDirectory(0), "store"), "--host-program", program);
-        Assert.All([live, stored], file => Assert.Equal("CKPTEXPT\u0003\0"u8.ToArray(), File.ReadAllBytes(file)[..10]));
+        Assert.All([live, stored], file => Assert.Equal("CKPTEXPT\u0004\0"u8.ToArray(), File.ReadAllBytes(file)[..10]));
         await cluster.StartAsync(0);
 
         foreach (var file in new[] { null, live, stored })

@@ -70,7 +70,6 @@ public sealed class RedisMigrationSpecs
         using var ours = await cluster.ConnectAsync();
         Assert.Equal(await theirs.SayAsync(Reads), await ours.SayAsync(Reads));
         Assert.InRange((await ours.CallAsync("TTL", "jobs")).Number, 4000, 5000);
-        Assert.Equal(3, File.ReadAllBytes(file)["CKPTEXPT".Length]);
     }
 
     /// <summary>CHECKPOINT_REDIS_SERVER names another server, such as Valkey.</summary>

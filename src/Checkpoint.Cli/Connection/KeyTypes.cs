@@ -13,11 +13,11 @@ public sealed class KeyTypes
     public static async Task<KeyTypes> ReadAsync(HostLink link, ICheckpoint opened, CancellationToken cancel)
     {
         var types = new KeyTypes();
-        await link.DeclareAllFormatsAsync(cancel);
-        var tagged = await link.AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListTaggedCheckpoints(), cancel);
-        if (!tagged.Rows.Any(row => !row.Unlinked && row.Name.Equals(opened.Name)))
+        if (!opened.Attributes.Flags.IsSynchronous())
             return types;
 
+        // A host that is catching up does not list the checkpoint among those with Redis keys, so only a scan can tell.
+        await link.DeclareAllFormatsAsync(cancel);
         var cursor = 0u;
         do
         {
