@@ -212,7 +212,7 @@ public sealed partial class PagedTree
     }
 
     /// <summary>Splits the node of a link until no part is overfull.</summary>
-    private List<TreeLink> PartsOf(TreeLink link, Growth growth)
+    private static List<TreeLink> PartsOf(TreeLink link, Growth growth)
     {
         var node = link.Node!;
         if (node.Level == 0 && growth != Growth.Inside)
