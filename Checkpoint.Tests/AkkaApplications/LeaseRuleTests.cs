@@ -262,47 +262,61 @@ public sealed class LeaseRuleTests
         Assert.Equal((false, 1), (lease.CheckLease(), losses.Count));
     });
 
-    [Fact(DisplayName = "A reservation or a leadership of release 0.7 blocks a lease, also one that comes just before the commit")]
-    public Task Old_owner() => RunAsync(async world =>
+    [Fact(DisplayName = "A lease takes one section and three calls, and its release one call")]
+    public Task Cost() => RunAsync(async world =>
     {
-        var old = await world.OpenAsync();
-        var leaders = await (await world.ConnectAsync()).OpenLeadersAsync(default);
-        await old.SetAsync("akka/reserved", "owner"u8.ToArray());
-        await leaders.CreateEphemeralSectionAsync("akka/led");
         var one = world.StartTwo().One;
-        one.Before[nameof(old.TryCommitAsync)] = () => _ = leaders.CreateEphemeralSectionAsync("akka/raced").AsTask();
+        var checkpoint = await world.OpenAsync();
+        var (sections, calls) = ((await checkpoint.GetStatusAsync()).SectionCount, one.Calls);
 
-        var attempts = Task.WhenAll(one.Lease("reserved").Acquire(), one.Lease("led").Acquire(), one.Lease("raced").Acquire());
-        world.Pass(1);
+        var lease = await HeldAsync(one);
 
-        Assert.All(await attempts, Assert.False);
-        Assert.Equal(Timeout.InfiniteTimeSpan, (await old.GetStatusAsync()).Attributes.Retention);
+        Assert.Equal((1, 3), ((await checkpoint.GetStatusAsync()).SectionCount - sections, one.Calls - calls));
+        await lease.Release();
+        Assert.Equal((0, 4), ((await checkpoint.GetStatusAsync()).SectionCount - sections, one.Calls - calls));
+        Assert.Equal(Timeout.InfiniteTimeSpan, (await checkpoint.GetStatusAsync()).Attributes.Retention);
     });
 
-    [Theory(DisplayName = "Release 0.7 finds a held lease reserved, and that of a dead owner free")]
-    [InlineData(true, 19)]
-    [InlineData(false, 196)]
-    public Task Old_contender(bool isWatched, int seconds) => RunAsync(async world =>
+    [Fact(DisplayName = "A node of 0.9 that reserves a lease just before the commit keeps it, with its copy")]
+    public Task Race_with_last_release() => RunAsync(async world =>
+    {
+        var one = world.StartTwo().One;
+        var checkpoint = await world.OpenAsync();
+        await checkpoint.SetAsync("heartbeat/s-15000", default);
+        one.Before[nameof(checkpoint.TryCommitAsync)] = () => _ = ReserveWithCopyAsync(checkpoint);
+
+        Assert.False(await one.Lease().Acquire());
+
+        Assert.NotNull(await checkpoint.TryReadAsync("akka/n"));
+    });
+
+    [Theory(DisplayName = "The copy of a dead node of 0.9 goes with its reservation, or it would block the other nodes of 0.9")]
+    [InlineData("taken")]
+    [InlineData("swept")]
+    public Task Copy_of_last_release(string fate) => RunAsync(async world =>
     {
         var (one, other) = world.StartTwo();
-        one.Clock.Offset = TimeSpan.FromDays(-1);
-        await HeldAsync(one);
-        var old = await world.OpenAsync();
-        world.Pass(200);
-        world.HostClock.Offset = TimeSpan.FromMinutes(2);
-        world.Pass(1);
-        Assert.NotNull(await old.TryReadAsync("akka/n"));
-        one.Clock.Pause();
-        if (!isWatched)
-            other.Clock.Pause();
-        world.Pass(seconds);
-        Assert.Null(await old.TryReadAsync("akka/n"));
+        var checkpoint = await world.OpenAsync();
+        await ReserveWithCopyAsync(checkpoint);
+
+        if (fate == "taken")
+        {
+            await HeldAsync(one);
+        }
+        else
+        {
+            other.Clock.Pause(); // The removal of any session begins a sweep.
+            world.Pass(20);
+        }
+
+        Assert.Null(await checkpoint.TryReadAsync("akka/n"));
+        Assert.Equal(fate == "taken", await checkpoint.TryReadAsync("lease/akka/n") is not null);
     });
 
     [Fact(DisplayName = "A full checkpoint refuses a further lease with the cause, and a deleted reservation costs only its own lease")]
     public Task Full() => RunAsync(async world =>
     {
-        var checkpoint = await (await world.ConnectAsync()).OpenOrCreateAsync("akka-leases", new() { MaxSections = 8 });
+        var checkpoint = await (await world.ConnectAsync()).OpenOrCreateAsync("akka-leases", new() { MaxSections = 6 });
         var one = world.StartTwo().One;
         var (kept, deleted) = (await HeldAsync(one, "kept"), await HeldAsync(one));
         Assert.Contains("NoSpace", (await Assert.ThrowsAsync<LeaseException>(one.Lease("more").Acquire)).Message, StringComparison.Ordinal);
@@ -343,6 +357,13 @@ public sealed class LeaseRuleTests
 
         Assert.InRange(owners.Count, 3, leases.Length);
     });
+
+    /// <summary>Writes what a node of 0.9 with the session "s-15000" writes for the lease "n".</summary>
+    private static async Task ReserveWithCopyAsync(ICheckpoint leases)
+    {
+        var content = "s-15000 0123 owner"u8.ToArray();
+        await leases.CommitAsync(new CheckpointTransaction().Set("lease/akka/n", content).Set("akka/n", content));
+    }
 
     private static async Task<Lease> HeldAsync(Node node, string name = "n")
     {

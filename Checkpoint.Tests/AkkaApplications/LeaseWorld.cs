@@ -36,7 +36,6 @@ internal sealed class LeaseWorld : IAsyncDisposable
 
     public ValueTask<ICheckpointClient> ConnectAsync() => _service.ConnectAsync();
 
-    /// <summary>Opens the checkpoint as release 0.7 does.</summary>
     public async Task<ICheckpoint> OpenAsync() => await (await ConnectAsync()).OpenOrCreateAsync("akka-leases");
 
     public Node Start(double timeout = 15) => new(this, TimeSpan.FromSeconds(timeout));
@@ -68,7 +67,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
     public async Task RestoreWithoutAsync(string lease)
     {
         var checkpoint = await OpenAsync();
-        await checkpoint.CommitAsync(new CheckpointTransaction().Delete($"lease/akka/{lease}").Delete($"akka/{lease}").Set("cut", default));
+        await checkpoint.CommitAsync(new CheckpointTransaction().Delete($"lease/akka/{lease}").Set("cut", default));
         _restoredAfter = (await checkpoint.ReadSectionAsync("cut")).Position.Sequence;
     }
 

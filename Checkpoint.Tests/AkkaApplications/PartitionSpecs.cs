@@ -50,7 +50,7 @@ public sealed class PartitionSpecs
         await oldest.System.WhenTerminated.WaitAsync(AkkaNode.Patience);
         await UntilMembersAsync(second, third);
         var reservations = await second.Client.OpenAsync("akka-leases");
-        Assert.NotNull(await reservations.TryReadAsync("akka/shop-akka-sbr"));
+        Assert.NotNull(await reservations.TryReadAsync("lease/akka/shop-akka-sbr"));
         var sections = reservations.SectionsAsync().ToBlockingEnumerable();
         Assert.Equal(2, sections.Count(one => LeaseKey.IsReservation(one.Id))); // And the singleton's.
 

@@ -12,8 +12,11 @@ internal sealed class LeaseKeeper
 {
     private const string NoAnswer = "no Checkpoint host has answered, or this process was paused";
 
-    /// <summary>Hosts whose memory is full still take an overwrite of this many sections.</summary>
-    private const int RefreshBatch = 1024;
+    /// <summary>Each reservation that is gone costs another call for its batch.</summary>
+    private const int CheckBatch = 1024;
+
+    /// <summary>How often the hosts are asked whether somebody has deleted a reservation.</summary>
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
@@ -26,7 +29,7 @@ internal sealed class LeaseKeeper
     private volatile string? _failure;
     private volatile string? _stopReason;
     private Task _watching = Task.CompletedTask;
-    private long _refreshedAt;
+    private long _checkedAt;
     private bool _isFailing;
 
     public LeaseKeeper(LeaseSetup setup)
@@ -205,7 +208,7 @@ internal sealed class LeaseKeeper
         }
 
         var next = Block(() => LeaseSession.BeginAsync(_setup));
-        _refreshedAt = _setup.Clock.GetTimestamp();
+        _checkedAt = _setup.Clock.GetTimestamp();
         _session = next;
         _ = ExpireAsync(next);
         if (next.Grace.Left > TimeSpan.Zero)
@@ -228,25 +231,25 @@ internal sealed class LeaseKeeper
         if (!isKnown)
             return false;
 
-        if (_setup.Clock.GetElapsedTime(_refreshedAt) >= Reservations.LegacyRefreshInterval)
+        if (_setup.Clock.GetElapsedTime(_checkedAt) >= CheckInterval)
         {
-            foreach (var batch in _held.Keys.Chunk(RefreshBatch))
-                RefreshLegacy(session, batch, limit.Token);
-            _refreshedAt = sentAt;
+            foreach (var batch in _held.Keys.Chunk(CheckBatch))
+                LoseDeleted(session, batch, limit.Token);
+            _checkedAt = sentAt;
         }
 
         session.Confirm(sentAt);
         return session.IsValid;
     }
 
-    private static void RefreshLegacy(LeaseSession session, CheckpointLease[] leases, CancellationToken cancel)
+    private static void LoseDeleted(LeaseSession session, CheckpointLease[] leases, CancellationToken cancel)
     {
         while (true)
         {
             var batch = leases.Select(lease => (Lease: lease, lease.Held)).Where(one => one.Held?.Session == session).ToList();
             if (batch.Count == 0)
                 return;
-            var gone = Block(() => session.Reservations.RefreshLegacyAsync(batch.Select(one => one.Held!), cancel));
+            var gone = Block(() => session.Reservations.FindDeletedAsync(batch.Select(one => one.Held!), cancel));
             if (gone is not { } index)
                 return;
             batch[index].Lease.Lose(batch[index].Held!, "its reservation was deleted");

@@ -3,12 +3,12 @@ using System.Text;
 
 namespace Checkpoint.Client;
 
-/// <summary>The two sections of a lease, and what one owner writes to both: "SESSION INSTANCE OWNER".</summary>
+/// <summary>The section of a lease, and what one owner writes to it: "SESSION INSTANCE OWNER".</summary>
 internal sealed class LeaseKey
 {
     private const string Prefix = "lease/";
 
-    /// <summary>Release 0.7 replaces a longer name by its hash.</summary>
+    /// <summary>A longer name is replaced by its hash, in the same way on all nodes.</summary>
     private const int NameMaxBytes = 200;
 
     /// <summary>Two processes can have the same owner name, so this has a random part.</summary>
@@ -21,19 +21,16 @@ internal sealed class LeaseKey
         if (bytes.Length > NameMaxBytes)
             name = $"akka#{Convert.ToHexStringLower(SHA256.HashData(bytes))}";
         Section = new SectionId(Prefix + name);
-        LegacySection = new SectionId(name);
         _owner = $" {Guid.NewGuid():N} {owner}";
     }
 
     /// <summary>The reservation, which has no expiration time.</summary>
     public SectionId Section { get; }
 
-    /// <summary>What packages up to 0.7 take for the reservation. It is also the name of their leadership.</summary>
-    public SectionId LegacySection { get; }
-
     public static bool IsReservation(SectionId id) => Encoding.UTF8.GetString(id.Bytes.Span).StartsWith(Prefix, StringComparison.Ordinal);
 
-    public static SectionId LegacySectionOf(SectionId reservation) => new(reservation.Bytes[Prefix.Length..].ToArray());
+    /// <summary>Where a node of 0.9 keeps a copy of its reservation.</summary>
+    public static SectionId CopyOf(SectionId reservation) => new(reservation.Bytes[Prefix.Length..].ToArray());
 
     public static string SessionOf(SectionContent reservation) => Encoding.UTF8.GetString(reservation.Data.Span).Split(' ')[0];
 

@@ -20,20 +20,17 @@ internal sealed class LeaseSession
     private readonly Lock _gate = new();
     private readonly ICheckpointClient _client;
     private readonly ICheckpoint _leases;
-    private readonly ICheckpoint _leaders;
     private readonly LeaseSetup _setup;
     private readonly string _epoch;
     private long? _renewedAt;
-    private long _hostTicks;
     private volatile bool _isRetired;
 
-    private LeaseSession(ICheckpointClient client, ICheckpoint leases, ICheckpoint leaders, LeaseSetup setup, SectionContent heartbeat)
+    private LeaseSession(ICheckpointClient client, ICheckpoint leases, LeaseSetup setup, SectionContent heartbeat)
     {
-        (_client, _leases, _leaders, _setup) = (client, leases, leaders, setup);
+        (_client, _leases, _setup) = (client, leases, setup);
         _epoch = GracePeriod.EpochOf(heartbeat.Position);
-        _hostTicks = heartbeat.LastUpdate.UtcTicks;
         Grace = new GracePeriod(leases, _epoch, setup.Grace, setup.Clock);
-        Reservations = new Reservations(this, leases, leaders);
+        Reservations = new Reservations(this, leases);
     }
 
     public required string Id { get; init; }
@@ -45,9 +42,6 @@ internal sealed class LeaseSession
     public Reservations Reservations { get; }
 
     public TimeSpan HeartbeatTimeout => _setup.Times.HeartbeatTimeout;
-
-    /// <summary>The wall clock of the checkpoint's primary, at the last renewal.</summary>
-    public DateTimeOffset HostTime => new(Volatile.Read(ref _hostTicks), TimeSpan.Zero);
 
     public TimeSpan Left
     {
@@ -66,24 +60,22 @@ internal sealed class LeaseSession
     {
         var client = await setup.Connect().ConfigureAwait(false);
 
-        // An operator may have raised the limits. A new checkpoint gets the defaults, because old packages can open no other.
+        // An operator may have raised the limits.
         var leases = await client.TryOpenAsync(Name).ConfigureAwait(false) ?? await client.OpenOrCreateAsync(Name).ConfigureAwait(false);
-        ICheckpoint? leaders = null;
         try
         {
-            leaders = await client.OpenLeadersAsync(CancellationToken.None).ConfigureAwait(false);
             var sessions = new SessionList(leases, setup.Clock);
             var id = SessionList.NewId(setup.Times.HeartbeatTimeout);
             var sentAt = setup.Clock.GetTimestamp();
             await sessions.AddAsync(id).ConfigureAwait(false);
             var heartbeat = await leases.ReadSectionAsync(SessionList.HeartbeatOf(id)).ConfigureAwait(false);
-            var session = new LeaseSession(client, leases, leaders, setup, heartbeat) { Id = id, Sessions = sessions, _renewedAt = sentAt };
+            var session = new LeaseSession(client, leases, setup, heartbeat) { Id = id, Sessions = sessions, _renewedAt = sentAt };
             await session.Grace.ReadAsync().ConfigureAwait(false);
             return session;
         }
         catch
         {
-            await CloseAsync(leases, leaders).ConfigureAwait(false);
+            await CloseAsync(leases).ConfigureAwait(false);
             throw;
         }
     }
@@ -115,7 +107,6 @@ internal sealed class LeaseSession
             var section = SessionList.HeartbeatOf(Id);
             await _leases.OverwriteAsync(section, ReadOnlyMemory<byte>.Empty, cancel).ConfigureAwait(false);
             var written = await _leases.ReadSectionAsync(section, cancel).ConfigureAwait(false);
-            Volatile.Write(ref _hostTicks, written.LastUpdate.UtcTicks);
             return IsInEpoch(written.Position);
         }
         catch (CheckpointException gone) when (gone.Status is AisStatus.NotExist or AisStatus.BadHandle)
@@ -137,7 +128,7 @@ internal sealed class LeaseSession
     public Task RetireAsync()
     {
         _isRetired = true;
-        return CloseAsync(_leases, _leaders);
+        return CloseAsync(_leases);
     }
 
     public void Expire()
@@ -146,9 +137,9 @@ internal sealed class LeaseSession
             _renewedAt = null;
     }
 
-    private static async Task CloseAsync(params ICheckpoint?[] checkpoints)
+    private static async Task CloseAsync(ICheckpoint? checkpoint)
     {
-        foreach (var checkpoint in checkpoints.OfType<ICheckpoint>())
+        if (checkpoint is not null)
             await checkpoint.DisposeAsync().ConfigureAwait(false);
     }
 }

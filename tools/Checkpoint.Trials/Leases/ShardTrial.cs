@@ -82,7 +82,7 @@ public sealed class ShardTrial(TrialOptions options) : AkkaTrial(options)
     {
         var client = await ConnectAsync(Hosts[0].QuietOptions);
         var leases = await client.OpenAsync("akka-leases", Cancel);
-        var count = await leases.SectionsAsync().CountAsync(one => one.Id.Bytes.Span.StartsWith("akka/"u8), Cancel);
+        var count = await leases.SectionsAsync().CountAsync(one => one.Id.Bytes.Span.StartsWith("lease/"u8), Cancel);
         Report.Check(count >= Actors, $"{count} leases are reserved");
     }
 
