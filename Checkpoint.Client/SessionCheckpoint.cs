@@ -34,7 +34,7 @@ internal sealed class SessionCheckpoint : ICheckpoint
     internal ulong Id => _id;
 
     /// <summary>Not rounded to .NET's types, as <see cref="Attributes"/> are.</summary>
-    internal CreationAttributes ExactAttributes { get; private set; }
+    private CreationAttributes ExactAttributes { get; set; }
 
     public CheckpointName Name { get; }
 
@@ -282,7 +282,7 @@ internal sealed class SessionCheckpoint : ICheckpoint
 
     private async ValueTask<ICheckpointChanges> ChangesAsync(SectionPosition? after, CancellationToken cancel)
     {
-        var changes = new ChangeStream(_client.Calls, _id, Incarnation, _changes) { SubscribedWith = cancel };
+        var changes = new ChangeStream(_client.Calls, _id, Incarnation, _changes);
         await changes.BeginAsync(after, cancel).ConfigureAwait(false);
         return changes;
     }

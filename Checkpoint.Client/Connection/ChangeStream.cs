@@ -32,9 +32,6 @@ internal sealed class ChangeStream(CallDoor door, ulong handle, IncarnationId in
 
     public SectionPosition Position => new(incarnation, _toldTo);
 
-    /// <summary>The token that was passed to <see cref="ICheckpoint.ChangesAsync(CancellationToken)"/>.</summary>
-    public CancellationToken SubscribedWith { get; init; }
-
     /// <summary>Everything that is told from the subscription on, in order; it ends with a <see cref="CheckpointException"/> when nothing will follow.</summary>
     public ChannelReader<SessionProtocol.IMessage> Updates => _reader.Reader;
 

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Options;
 namespace Checkpoint.Client;
 
 /// <summary>Registers <see cref="CheckpointClient"/> with an application's host.</summary>
-public static partial class CheckpointClientHosting
+public static class CheckpointClientHosting
 {
     /// <summary>The configuration section that options are read from.</summary>
     public const string SectionName = "Checkpoint";
@@ -36,7 +36,6 @@ public static partial class CheckpointClientHosting
         builder.Services.AddSingleton(services => Create(services, Options.DefaultName));
         builder.Services.AddSingleton(services => services.GetRequiredService<ClientOwner>().Client);
         builder.Services.AddSingleton<ICheckpointClient>(services => services.GetRequiredService<CheckpointClient>());
-        AddLegacyClient(builder.Services, key: null);
         builder.Services.AddSingleton<IHostedService>(services => new CheckpointClientService(services.GetRequiredService<CheckpointClient>, LogOf(services, Options.DefaultName)));
         return builder;
     }
@@ -51,7 +50,6 @@ public static partial class CheckpointClientHosting
         builder.Services.AddKeyedSingleton(key, (services, _) => Create(services, key));
         builder.Services.AddKeyedSingleton(key, (services, _) => services.GetRequiredKeyedService<ClientOwner>(key).Client);
         builder.Services.AddKeyedSingleton<ICheckpointClient>(key, (services, _) => services.GetRequiredKeyedService<CheckpointClient>(key));
-        AddLegacyClient(builder.Services, key);
         builder.Services.AddSingleton<IHostedService>(services => new CheckpointClientService(() => services.GetRequiredKeyedService<CheckpointClient>(key), LogOf(services, key)));
         return builder;
     }

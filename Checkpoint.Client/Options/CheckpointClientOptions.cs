@@ -5,7 +5,7 @@ using Checkpoint.Transport.Tls;
 namespace Checkpoint.Client;
 
 /// <summary>How a .NET application reaches the cluster. Checked as a whole when the client is made.</summary>
-public sealed partial record CheckpointClientOptions
+public sealed record CheckpointClientOptions
 {
     /// <summary>What carries the calls to the host that serves this client.</summary>
     public ClientTransport Transport { get; init; } = ClientTransport.Auto;
@@ -87,6 +87,7 @@ public sealed partial record CheckpointClientOptions
     public ActorSystem? ActorSystem { get; init; }
 
     /// <summary>HOCON laid over the own actor system's configuration, for example a log level. Unused with <see cref="ActorSystem"/>.</summary>
+    /// <value>The keys of Akka's DotNetty transport are refused, because the client does not use it.</value>
     public string Hocon { get; init => field = value ?? ""; } = "";
 
     /// <summary>It has only the host behind <see cref="SocketPath"/>. Certificates are for other machines, so with them the contact points must be named.</summary>
@@ -173,8 +174,7 @@ public sealed partial record CheckpointClientOptions
     {
         try
         {
-            new Protocol.HoconText().Read(Hocon, nameof(Hocon));
-            return null;
+            return DotNettyKeys.FaultOf(new Protocol.HoconText().Read(Hocon, nameof(Hocon)));
         }
         catch (Protocol.HoconException fault)
         {

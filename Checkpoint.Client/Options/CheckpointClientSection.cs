@@ -39,7 +39,6 @@ internal static class CheckpointClientSection
         [nameof(CheckpointClientOptions.ClusterName)] = (options, entry) => options with { ClusterName = Text(entry) },
         [nameof(CheckpointClientOptions.ClientName)] = (options, entry) => options with { ClientName = Text(entry) },
         [nameof(CheckpointClientOptions.ClientAddress)] = (options, entry) => options with { ClientAddress = Text(entry) },
-        ["Hostname"] = (options, entry) => options with { ClientAddress = Text(entry) }, // The obsolete name of ClientAddress.
         [nameof(CheckpointClientOptions.SecretFile)] = (options, entry) => options with { SecretFile = Text(entry) },
         [nameof(CheckpointClientOptions.Tls)] = (options, entry) => options with { Tls = Tls(entry, options.Tls) },
         [nameof(CheckpointClientOptions.Hocon)] = (options, entry) => options with { Hocon = Text(entry) },
@@ -76,6 +75,8 @@ internal static class CheckpointClientSection
         var near = Readers.Keys.FirstOrDefault(key => IsNear(key, entry.Key));
         if (entry.Key.ToUpperInvariant() is "SSL" or "TSL" && entry.GetChildren().Any(child => TlsReaders.ContainsKey(child.Key)))
             near = nameof(CheckpointClientOptions.Tls);
+        if (entry.Key.Equals("Hostname", StringComparison.OrdinalIgnoreCase) && entry.Value is not null)
+            near = nameof(CheckpointClientOptions.ClientAddress);
         if (near is null && entry.GetChildren().Any())
             return options; // A subsection of the application's own.
         throw new FormatException($"there is no such option{(near is null ? "" : $", did you mean {near}?")}");

@@ -83,7 +83,7 @@ public sealed class MisuseTests : IAsyncLifetime
     [Fact(DisplayName = "An option that is null is refused by its name, or is the empty text where that has a meaning")]
     public void Null_option()
     {
-        foreach (var property in NotNullable<CheckpointClientOptions>().Where(one => !one.IsDefined(typeof(ObsoleteAttribute), false)))
+        foreach (var property in NotNullable<CheckpointClientOptions>())
         {
             var options = new CheckpointClientOptions { Transport = ClientTransport.Socket };
             property.SetValue(options, null);

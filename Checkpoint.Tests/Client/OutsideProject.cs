@@ -91,16 +91,6 @@ public sealed class OutsideProject : IDisposable
         return SucceedAsync("dotnet", "build", PathOf("outside.slnx"), "-c", "Release", "-nologo", "-v", "quiet", "-nodeReuse:false");
     }
 
-    /// <summary>Runs one target of a project file, without a restore.</summary>
-    public Task RunTargetAsync(string file, string target) => SucceedAsync("dotnet", "msbuild", PathOf(file), $"-t:{target}", "-nologo", "-nodeReuse:false");
-
-    /// <summary>Writes a file, and creates its folder.</summary>
-    public void Write(string file, string text)
-    {
-        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(file))!);
-        File.WriteAllText(PathOf(file), text);
-    }
-
     /// <summary>What the compiler was given for a project that was built.</summary>
     /// <param name="item"><c>Reference</c>: assemblies of packages; <c>Analyzer</c>: ids of packages; <c>Using</c>: namespaces.</param>
     public IEnumerable<string> InputsOf(string name, string item) => File.ReadAllLines(PathOf($"{name}/{item}.txt")).Distinct();

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Checkpoint.Tests.Compatibility;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
 using Xunit;
@@ -10,25 +9,22 @@ namespace Checkpoint.Tests.Client;
 /// <summary>The .NET lines of the README, as printed, in a project outside this repository.</summary>
 public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<OutsideProject>
 {
-    [Fact(DisplayName = "A project elsewhere takes the packages and builds the README's program without a warning; run again it goes on where it stopped; the installed tool shows the hosts and runs the demonstration; another program is a host itself; programs of earlier releases build and run")]
+    [Fact(DisplayName = "The README's client and host build from the packages without a warning and run, and so does the installed tool")]
     [Trait("Category", "Release")]
     [Trait("Runs", "Alone")] // Its programs have the default times.
     public async Task Packages_and_program_of_the_readme()
     {
         await using var cluster = HostCluster.Of(2);
-        var hosts = await cluster.StartAllAsync();
+        await cluster.StartAllAsync();
         project.Socket = cluster.SocketPath(0);
         project.Add("hello", Program("README.md"), ["Checkpoint.Client"]);
         project.Add("embedded", Program("src/Checkpoint.Hosting/README.md"), ["Checkpoint.Hosting"]);
-        var earlier = new EarlierPrograms(project, hosts[0].Address, hosts[1].Address, cluster.SocketPath(0));
 
         await project.PackAsync();
         Assert.Equal([$"[{OutsideProject.Version}]"], project.OwnRanges().Distinct());
-        await project.BuildAsync(["hello", "embedded", .. earlier.Add()]);
+        await project.BuildAsync(["hello", "embedded"]);
         foreach (var seconds in new[] { 10, 20 })
             Assert.Equal($"Alice has talked for {seconds} s\n", await project.StartAsync("hello"));
-
-        await earlier.RunAsync();
 
         await project.InstallToolAsync();
         Assert.Contains("checkpoint [command]", await project.CallToolAsync("--help"), StringComparison.Ordinal);

@@ -21,7 +21,7 @@ public sealed class FolderRules
     private static readonly string[] Lists = ["Checkpoint.Native/kit", "src/Checkpoint.Cli/Commands", "src/Checkpoint.Redis/Commands"];
 
     /// <summary>Translations for earlier releases. They are parts of the types that they translate, so they cannot be ordered.</summary>
-    private static readonly string[] Forwarders = ["Checkpoint.Client/Compatibility/", "src/Checkpoint.Protocol/Compatibility/"];
+    private static readonly string[] Forwarders = ["src/Checkpoint.Protocol/Compatibility/"];
 
     public static TheoryData<string> Projects => [.. Repository.Files
         .Where(file => file.EndsWith(".csproj", StringComparison.Ordinal) && !file.StartsWith("Checkpoint.Tests/", StringComparison.Ordinal))

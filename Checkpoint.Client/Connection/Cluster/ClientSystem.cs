@@ -3,7 +3,6 @@ using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.Event;
-using Checkpoint.Client.Compatibility;
 using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
@@ -32,9 +31,8 @@ internal static class ClientSystem
     /// <exception cref="ArgumentException">The Hocon is none, or no system starts with it: the innermost cause.</exception>
     public static ActorSystem Create(CheckpointClientOptions options)
     {
-        var given = Parsed(options.Hocon);
-        var config = given
-            .WithFallback(Own(options with { Tls = options.Tls ?? DotNettyTls.Of(given) }))
+        var config = Parsed(options.Hocon)
+            .WithFallback(Own(options))
             .WithFallback(Serializers())
             .WithFallback(ConfigurationFactory.ParseString(WorkerExecutor.Hocon))
             .WithFallback(ClusterClientDefaults)

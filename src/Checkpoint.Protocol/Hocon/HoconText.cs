@@ -42,6 +42,10 @@ public sealed class HoconText
     /// <param name="source">The text's name in error messages.</param>
     public string Read(string text, string source) => Resolve(Parse(text, source, [], []), source);
 
+    /// <summary>The value at a dotted path in a result of <see cref="Read"/>, or null.</summary>
+    internal static HoconNode? Find(string plain, string path) =>
+        new HoconResolver(new HoconText().Parse(plain, path, [], []), _ => null, _ => null).Find(path.Split('.'));
+
     /// <summary>UTF-8, unless a byte order mark names another encoding. UTF-16 without a mark is refused for its NUL bytes.</summary>
     private static string Decode(string path)
     {
