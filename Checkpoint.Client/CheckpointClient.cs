@@ -89,7 +89,8 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <exception cref="ArgumentException">The options are wrong (all faults in one message), or their Hocon makes no actor system.</exception>
     /// <exception cref="CheckpointException">
     /// TRY_AGAIN: no host served within <see cref="CheckpointClientOptions.ConnectTimeout"/>, or the own actor system ended (Akka ends it after a TLS
-    /// handshake that failed); VERSION: the last host to refuse speaks no version of ours. The reason says what was heard last.
+    /// handshake that failed). The reason says what was heard last.
+    /// VERSION, at once: the host runs a release before 0.9, or speaks no version of ours.
     /// ACCESS, at once: a contact point asks for a secret and the options name none, or the hosts refuse the secret or the certificate.
     /// </exception>
     public static async ValueTask<CheckpointClient> ConnectAsync(CheckpointClientOptions options, CancellationToken cancel = default)
@@ -107,12 +108,12 @@ public sealed class CheckpointClient : ICheckpointClient
         }
 
         var ended = client.Status == ConnectionStatus.Closed ? client._present.Reason : null;
-        var (status, why) = client.Calls.Trouble;
+        var why = client.Calls.Trouble.Why;
         await client.DisposeAsync().ConfigureAwait(false);
         if (client.Calls.Connection.Denial is { } denial)
-            throw new CheckpointException(AisStatus.Access, denial);
+            throw new CheckpointException(denial.Status, denial.Reason);
         throw new CheckpointException(
-            status == AisStatus.Version ? status : AisStatus.TryAgain,
+            AisStatus.TryAgain,
             $"none of {string.Join(", ", options.IsLocal ? [options.SocketPath] : options.ContactPoints)} served within {options.ConnectTimeout}: {(ended is null ? why : $"{ended}; {why}")}");
     }
 

@@ -11,8 +11,7 @@ public static class StaleReads
 {
     /// <summary>Reads a section without opening its checkpoint.</summary>
     /// <exception cref="CheckpointException">
-    /// NOT_EXIST: the host's copy has no such checkpoint or section. NOT_SUPPORTED: the host is older than release 0.5. LIBRARY: its replica is
-    /// quarantined.
+    /// NOT_EXIST: the host's copy has no such checkpoint or section. LIBRARY: its replica is quarantined.
     /// </exception>
     /// <exception cref="ArgumentException">The client is not a <see cref="CheckpointClient"/>.</exception>
     public static async ValueTask<SectionContent> ReadStaleAsync(

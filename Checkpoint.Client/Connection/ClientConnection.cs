@@ -49,7 +49,7 @@ internal sealed class ClientConnection
     }
 
     /// <inheritdoc cref="ConnectionState.Denial"/>
-    public string? Denial
+    public SessionProtocol.Farewell? Denial
     {
         get
         {
@@ -108,7 +108,7 @@ internal sealed class ClientConnection
     }
 
     /// <inheritdoc cref="ConnectionState.Deny"/>
-    public void Deny(string why) => Step(_ => _state.Deny(why, _effects));
+    public void Deny(string why) => Step(_ => _state.Deny(new(AisStatus.Access, why), _effects));
 
     /// <summary>
     /// Sends the call. While other calls are in flight and the thread pool has work waiting, the send goes behind that work, so that the
@@ -196,11 +196,7 @@ internal sealed class ClientConnection
     }
 
     /// <inheritdoc cref="ConnectionState.Refused"/>
-    public void Refused(int attempt, SessionProtocol.Farewell refusal)
-    {
-        lock (_gate)
-            _state.Refused(attempt, refusal);
-    }
+    public void Refused(int attempt, SessionProtocol.Farewell refusal) => Step(_ => _state.Refused(attempt, refusal, _effects));
 
     /// <inheritdoc cref="ConnectionState.Unreachable"/>
     public void Unreachable(string address, string? cause)

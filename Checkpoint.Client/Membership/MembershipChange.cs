@@ -8,7 +8,7 @@ public sealed class MembershipChange
     internal MembershipChange(long view, IReadOnlyList<ClusterMember> members, IReadOnlyList<ClusterMember> before) =>
         (View, Members, Joined, Left) = (view, members, Without(members, before), Without(before, members));
 
-    /// <summary>A rising number, for which all nodes report the same members. From host protocol 7 on it also rises across a restart of all hosts.</summary>
+    /// <summary>A rising number, for which all nodes report the same members. It also rises across a restart of all hosts.</summary>
     public long View { get; }
 
     /// <summary>All members, by rising id.</summary>

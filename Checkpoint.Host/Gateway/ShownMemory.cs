@@ -23,7 +23,7 @@ public sealed class ShownMemory : IDisposable
     private ShownMemory(SafeFileHandle file, SafeBuffer memory, int slots, TimeProvider clock)
     {
         (_file, _memory, _clock) = (file, memory, clock);
-        Sections = new ShownSections(memory, slots, BootClock.ToMonotonic);
+        Sections = new ShownSections(memory, slots);
     }
 
     /// <summary>Written to by the machine, as long as anybody has it: the memory outlives <see cref="Dispose"/>.</summary>
@@ -58,7 +58,6 @@ public sealed class ShownMemory : IDisposable
     internal void SendWith(Socket socket, byte[] bytes)
     {
         _memory.Write(ShownLayout.BootGivenAt, _clock.GetTimestamp());
-        _memory.Write(ShownLayout.GivenAt, TimeProvider.System.GetTimestamp());
         if (!DescriptorMessage.TrySend(socket, bytes, _file))
             socket.Send(bytes);
     }

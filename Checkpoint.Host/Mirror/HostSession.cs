@@ -45,8 +45,6 @@ internal sealed class HostSession : IDisposable
     /// <exception cref="Exception">One for which <see cref="Ends"/> is true.</exception>
     public Result? Call(Command command, long? budget = null)
     {
-        if (!Welcome.Session.KnowsRaisedLimits)
-            throw new CheckpointException(AisStatus.NotSupported, "the host is older than release 0.8: upgrade every host, then run 'checkpoint upgrade'");
         try
         {
             return Ask(command, budget ?? AisTime.FromTimeSpan(CallLimit));

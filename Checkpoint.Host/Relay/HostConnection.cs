@@ -35,6 +35,7 @@ internal sealed class HostConnection : IDisposable
         GatewayFrame.ReadPreamble(preamble);
         Welcome = MessageOf(Frames.Read(framesMax: 1)) switch
         {
+            Welcome { VersionRefusal: { } old } => throw new GatewayRefusedException(old.Status, old.Reason),
             Welcome welcome => welcome,
             Farewell refusal => throw new GatewayRefusedException(refusal.Status, refusal.Reason),
             var other => throw new WireFormatException($"{other.GetType().Name} instead of a welcome"),

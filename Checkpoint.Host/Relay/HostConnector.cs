@@ -49,21 +49,19 @@ internal sealed class HostConnector(Security security, string relayName, Action<
         HostConnection OpenWith(TlsCredentials credentials) => HostConnection.Open(security with { Tls = new(credentials) }, route, hello);
     }
 
-    /// <summary>Opens the relay's own session. A host that closes the connection gives no reason, so a plain hello finds it.</summary>
+    /// <summary>Opens the relay's own session.</summary>
     /// <inheritdoc cref="HostConnection.Open"/>
     public HostConnection OpenControl(HostRoute route, RelayHello relay)
     {
-        var control = Plain with { Relay = relay with { IsControl = true } };
-        if (OpenUnlessClosed(route, control) is { } connection)
-            return connection;
-        var probe = OpenUnlessClosed(route, Plain)
-            ?? throw new IOException("it closes the connection: it is starting, has no gateway.endpoint, or needs another secret or certificate");
-        probe.Dispose();
-
-        // The host may have finished its start between the two hellos.
-        var lack = relay.Member is null ? "no relay, like releases before 0.4" : "no member relay, like releases before 0.5";
-        return OpenUnlessClosed(route, control)
-            ?? throw new IOException($"it takes clients but {lack}: upgrade every host, then run 'checkpoint upgrade'");
+        try
+        {
+            return Open(route, Plain with { Relay = relay with { IsControl = true } });
+        }
+        catch (Exception e) when (HostConnection.IsClosedByPeer(e))
+        {
+            throw new IOException("it closes the connection: it is starting, has no gateway.endpoint, needs another secret or certificate, "
+                + "or runs a release before 0.9");
+        }
     }
 
     /// <summary>Shows a renewed certificate to a host, so that a bad one is noticed even if no program connects.</summary>
@@ -78,18 +76,6 @@ internal sealed class HostConnector(Security security, string relayName, Action<
         catch (Exception e) when (HostConnection.Ends(e))
         {
             warn($"the renewed certificate could not be tried at {route.Address}: {HostConnection.RefusalOf(e)}");
-        }
-    }
-
-    private HostConnection? OpenUnlessClosed(HostRoute route, Hello hello)
-    {
-        try
-        {
-            return Open(route, hello);
-        }
-        catch (Exception e) when (HostConnection.IsClosedByPeer(e))
-        {
-            return null;
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using Akka.Event;
+using Checkpoint.Protocol;
 using Checkpoint.Transport;
 using static Checkpoint.Protocol.SessionProtocol;
 
@@ -23,8 +24,8 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
     /// <summary>A control session was opened, or a fence confirmed.</summary>
     public Action Changed { get; set; } = () => { };
 
-    /// <summary>Why no client can be served; null if one can.</summary>
-    public string? Trouble
+    /// <summary>Why no client can be served; null if one can. VERSION if hosts have to be upgraded first, or else TRY_AGAIN.</summary>
+    public Farewell? Refusal
     {
         get
         {
@@ -32,9 +33,11 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
             {
                 return Connected.DistinctBy(entry => entry.Cluster).Select(entry => entry.Address).ToList() switch
                 {
-                    [] => $"no host serves ({string.Join("; ", _entries.Select(entry => $"{entry.Address}: {entry.Trouble}"))})",
+                    [] => new(
+                        _entries.Exists(entry => entry.IsTooOld) ? AisStatus.Version : AisStatus.TryAgain,
+                        $"no host serves ({string.Join("; ", _entries.Select(entry => $"{entry.Address}: {entry.Trouble}"))})"),
                     [_] => null,
-                    var several => $"{string.Join(" and ", several)} are hosts of different clusters",
+                    var several => new(AisStatus.TryAgain, $"{string.Join(" and ", several)} are hosts of different clusters"),
                 };
             }
         }
@@ -70,12 +73,12 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
             Send(connection, FenceFrame(key));
     }
 
-    /// <summary>Sends a notice once to each host that knows such messages. A host that misses it keeps to the usual grace period.</summary>
+    /// <summary>Sends a notice once to each host. A host that misses it keeps to the usual grace period.</summary>
     public void Notify(IMessage notice)
     {
         List<HostConnection> connections;
         lock (_gate)
-            connections = [.. Connected.Select(entry => entry.Connection!).Where(connection => connection.Welcome.Session.TakesRelayNotices)];
+            connections = [.. Connected.Select(entry => entry.Connection!)];
         var frame = HostConnection.FrameOf(notice);
         foreach (var connection in connections)
             Send(connection, frame);
@@ -123,6 +126,7 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
                     if (entry.Connection is not null || trouble != entry.Trouble)
                         log.Warning("the host at {0} cannot be used: {1}", entry.Address, trouble);
                     (entry.Connection, entry.Trouble) = (null, trouble);
+                    entry.IsTooOld = e is GatewayRefusedException { Status: AisStatus.Version };
                 }
             }
 
@@ -212,5 +216,8 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
         public long HeardAt { get; set; }
 
         public string Trouble { get; set; } = "no answer yet";
+
+        /// <summary>The last attempt has failed because of the host's release.</summary>
+        public bool IsTooOld { get; set; }
     }
 }

@@ -20,7 +20,7 @@ public sealed class LastRun(string directory, string boot)
 
     private string RunFile => Path.Combine(directory, "relay-run");
 
-    /// <summary>A file of its own, because releases up to 0.5 accept nothing but the number in the other.</summary>
+    /// <summary>A file of its own, because a relay of 0.9 accepts nothing but the number in the other.</summary>
     private string OriginFile => Path.Combine(directory, "relay-origin");
 
     /// <summary>A sandbox may hide the id of the boot. The directory alone then decides.</summary>

@@ -71,7 +71,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
     /// <summary>A restart repairs nothing that a relay can wait for.</summary>
     public string? WhyNotLive() => null;
 
-    public string? WhyNotReady() => Hosts.Trouble ?? (_old.Wait(OldSessions.AnyProcess, TimeSpan.Zero) ? RecordRun() : Unconfirmed);
+    public string? WhyNotReady() => Hosts.Refusal?.Reason ?? (_old.Wait(OldSessions.AnyProcess, TimeSpan.Zero) ? RecordRun() : Unconfirmed);
 
     public string Summary() => $"relaying {Clients} clients{(_options.IsMember ? " as a member" : "")}; {Hosts.Routes.Count} hosts serve"
         + (Connector.IsRenewalRefused ? "; they refuse the renewed certificate" : "");
@@ -145,7 +145,9 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private Farewell? Serve(Stranger client, Hello hello)
     {
         var began = _clock.GetTimestamp();
-        if ((Hosts.Trouble ?? (EndOldSessions(client.Peer.Pid, hello) ? RecordRun() : Unconfirmed)) is { } trouble)
+        if (Hosts.Refusal is { } unserved)
+            return unserved;
+        if ((EndOldSessions(client.Peer.Pid, hello) ? RecordRun() : Unconfirmed) is { } trouble)
             return new(AisStatus.TryAgain, trouble);
         hello = hello with { Relay = _relay, Profile = _options.Gateway.ProfileFor(hello.Profile) };
         if (!_handshakes.Wait(FenceLimit - _clock.GetElapsedTime(began)))

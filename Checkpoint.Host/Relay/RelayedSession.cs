@@ -44,7 +44,7 @@ internal sealed class RelayedSession(Stranger client, HostConnection host, Hello
     private bool IsStalled =>
         clock.GetElapsedTime(_heardAt) > StallMin || (_unansweredSince is not 0 and var since && clock.GetElapsedTime(since) > StallMin);
 
-    /// <summary>The .NET library leaves a silent connection open when it makes a new one, and that of release 0.3 does not say so.</summary>
+    /// <summary>The .NET library leaves a silent connection open when it makes a new one.</summary>
     /// <param name="next">The hello of a new connection of the same process.</param>
     public bool MayBeReplacedBy(Hello next) => hello.KnowsOtherHosts && next.ClientName == hello.ClientName
         && (IsStalled || (_stalledAt != 0 && clock.GetElapsedTime(_stalledAt) < StallMemory));

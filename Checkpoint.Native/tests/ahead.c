@@ -16,7 +16,7 @@
 enum { HANDLE = 7, ITERATION = 3, SECTIONS = 6 };
 
 /* What the host shows (docs/WIRE.md): four slots, so that every section is in one of them. */
-enum { SLOTS_AT = 8, UNTIL_AT = 24, FIRST_SLOT_AT = 8192, SLOT_BYTES = 20480, ID_LENGTH_AT = 20, INCARNATION_AT = 24, ID_AT = 64 };
+enum { SLOTS_AT = 8, UNTIL_AT = 48, FIRST_SLOT_AT = 8192, SLOT_BYTES = 20480, ID_LENGTH_AT = 20, INCARNATION_AT = 24, ID_AT = 64 };
 
 static struct fake_host host;
 static struct fake_frame frame;

@@ -106,7 +106,7 @@ void fake_send_large(struct fake_host *host, const uint8_t *message, size_t leng
 
 static void welcome(struct fake_host *host)
 {
-    static const uint8_t session[16];
+    static const uint8_t session[16] = {[8] = 0xF0}; /* The library refuses a host whose ninth byte is lower. */
     uint8_t bytes[256];
     struct wire_writer writer;
     wire_writer_init(&writer, bytes, sizeof bytes);

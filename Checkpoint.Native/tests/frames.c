@@ -293,18 +293,18 @@ static void send_changed(uint8_t kind, uint16_t id_length, size_t behind)
     fake_send(&host, bytes, wire_written(&writer));
 }
 
-/* As a host of release 0.8 does, for a checkpoint without sections. */
+/* As a host does, for a checkpoint without sections. */
 static void answer_tracking(void)
 {
     uint8_t message[64];
     struct wire_writer writer;
     wire_writer_init(&writer, message, sizeof message);
-    fake_put_answer(&writer, fake_expect(&host, &frame, COMMAND_TRACK_FROM), RESULT_TRACKED);
+    fake_put_answer(&writer, fake_expect(&host, &frame, COMMAND_TRACK_AND_COMPARE), RESULT_TRACKED);
     wire_put_i64(&writer, 0);
     fake_send(&host, message, wire_written(&writer));
 
     wire_writer_init(&writer, message, sizeof message);
-    fake_put_answer(&writer, fake_expect(&host, &frame, COMMAND_SCAN), RESULT_DATA);
+    fake_put_answer(&writer, fake_expect(&host, &frame, COMMAND_SCAN_LOCAL), RESULT_DATA);
     wire_put_u32(&writer, 1);
     wire_put_u32(&writer, sizeof(uint32_t));
     wire_put_u32(&writer, 0);

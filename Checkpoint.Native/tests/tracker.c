@@ -1,5 +1,5 @@
 /*
- * The change tracker's rules that the simulation does not reach, as a transcript: its limits, own updates, and hosts that cannot list.
+ * The change tracker's rules that the simulation does not reach, as a transcript: its limits, own updates, and failed reads.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -175,12 +175,6 @@ static void failures(void)
     list("a", 1);
     tracker_on_readable(tracker);
     dispatch("after a failed iteration");
-
-    start("a");
-    reconnect();
-    tracker_next_request(tracker);
-    tracker_on_unlistable(tracker);
-    dispatch("at a host that cannot list");
 }
 
 int main(void)

@@ -30,22 +30,17 @@ public sealed class CacheRequestTests : IAsyncLifetime
         Assert.Single(_calls, call => call != nameof(ICheckpoint.WriteAsync));
     }
 
-    [Theory(DisplayName = "An eviction deletes its entries together, or one by one if the hosts have no transactions")]
-    [InlineData(true, 0)]
-    [InlineData(false, 4)]
-    public async Task Eviction(bool hasTransactions, int singleDeletions)
+    [Fact(DisplayName = "An eviction deletes its entries together")]
+    public async Task Eviction()
     {
         await using var server = await StartAsync(options => options.MaxEntries = 64);
-        if (!hasTransactions)
-            _answer = (call, _) =>
-                call == nameof(ICheckpoint.CommitAsync) ? throw new CheckpointException(AisStatus.NotSupported, "old") : null;
 
         for (var number = 0; number <= 64; number++)
             await server.Cache.SetAsync($"{number}", [1]);
 
         var values = await Task.WhenAll(Enumerable.Range(0, 65).Select(number => server.Cache.GetAsync($"{number}")));
         Assert.Equal(61, values.Count(value => value is not null));
-        Assert.Equal(singleDeletions, _calls.Count(call => call == nameof(ICheckpoint.TryDeleteSectionAsync)));
+        Assert.DoesNotContain(nameof(ICheckpoint.TryDeleteSectionAsync), _calls);
     }
 
     private async Task<CacheServer> StartAsync(Action<CheckpointCacheOptions>? configure = null)

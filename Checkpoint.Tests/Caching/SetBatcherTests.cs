@@ -65,20 +65,18 @@ public sealed class SetBatcherTests : IAsyncLifetime
         await ExpectAsync("commit a b c d");
     }
 
-    [Theory(DisplayName = "A set of a refused batch is sent alone, and gets its own result")]
-    [InlineData(AisStatus.NoSpace, "commit b")]
-    [InlineData(AisStatus.NotSupported, "set b")]
-    public async Task Refused(AisStatus status, string next)
+    [Fact(DisplayName = "A set of a refused batch is sent alone, and gets its own result")]
+    public async Task Refused()
     {
         var set = SetAsync("a");
         _first.SetResult();
 
-        (await ExpectAsync("commit a")).SetException(new CheckpointException(status, "a test"));
+        (await ExpectAsync("commit a")).SetException(new CheckpointException(AisStatus.NoSpace, "a test"));
 
         (await ExpectAsync("set a")).SetResult();
         await set;
         _ = SetAsync("b");
-        await ExpectAsync(next);
+        await ExpectAsync("commit b");
     }
 
     [Fact(DisplayName = "A set that waits behind a write which times out is not sent, and ends in TRY_AGAIN")]

@@ -12,8 +12,10 @@ public sealed class FakeGateway : IAsyncDisposable
 {
     public static readonly HostId Host = new("127.0.0.1:4711", 77);
 
-    public static readonly SessionProtocol.IMessage Welcome =
-        new SessionProtocol.Welcome(SessionProtocol.Version, new SessionId(Guid.Empty), "node1", Host, 1_000_000_000, 5_000_000_000, 64, Profile.Strict);
+    public static readonly SessionProtocol.IMessage Welcome = WelcomeWith("f000");
+
+    /// <summary>The welcome of a host of release 0.8, whose session ids have a ninth byte of at most 0xEF.</summary>
+    public static readonly SessionProtocol.Welcome OldWelcome = WelcomeWith("efff");
 
     private readonly string _directory = Directory.CreateTempSubdirectory("cli-").FullName;
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -51,6 +53,12 @@ public sealed class FakeGateway : IAsyncDisposable
         _listener.Dispose();
         await _accepting;
         Directory.Delete(_directory, recursive: true);
+    }
+
+    private static SessionProtocol.Welcome WelcomeWith(string variant)
+    {
+        var session = new SessionId(Guid.Parse($"00000000-0000-8000-{variant}-000000000000"));
+        return new(SessionProtocol.Version, session, "node1", Host, 1_000_000_000, 5_000_000_000, 64, Profile.Strict);
     }
 
     private async Task AcceptAsync()

@@ -44,6 +44,9 @@ internal sealed class FakeHost : IAsyncDisposable
     /// <summary>Who it says that it is; null: who it is.</summary>
     public HostId? Id { get; set; }
 
+    /// <summary>The id in its next welcomes; null: a new one for each.</summary>
+    public SessionId? NextSession { get; set; }
+
     public ChannelReader<SessionProtocol.Request> Requests => _requests.Reader;
 
     public ConcurrentDictionary<SessionId, IActorRef> Sessions { get; } = new();
@@ -126,7 +129,7 @@ internal sealed class FakeHost : IAsyncDisposable
                 return;
             }
 
-            var id = new SessionId(Guid.NewGuid());
+            var id = host.NextSession ?? SessionId.New(isRelayed: false);
             var session = Context.ActorOf(Akka.Actor.Props.Create(() => new Session(host)));
             host.Sessions[id] = session;
             var cluster = Akka.Cluster.Cluster.Get(Context.System);

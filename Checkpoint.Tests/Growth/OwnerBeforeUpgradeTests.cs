@@ -7,7 +7,7 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Tests.Growth;
 
-/// <summary>An owner at a scripted host that cannot raise limits yet.</summary>
+/// <summary>An owner at a scripted host of 0.9 whose cluster cannot raise limits yet.</summary>
 public sealed class OwnerBeforeUpgradeTests
 {
     private static readonly CreationAttributes Existing = new CheckpointAttributes { MaxSections = 2 }.ToCreationAttributes();
@@ -18,24 +18,23 @@ public sealed class OwnerBeforeUpgradeTests
     private readonly TaskCompletionSource<uint> _raised = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isUpgraded;
 
-    [Fact(DisplayName = "A host of 0.7 is sent the retention and no raise; the owner warns, and gets its handle")]
-    public async Task Old_host()
+    [Fact(DisplayName = "The owner raises the retention, warns with the host's refusal of the limits, and gets its handle")]
+    public async Task Refused()
     {
-        await using var host = HostWith(new(Guid.Parse("00000000-0000-8000-dfff-000000000000")));
+        await using var host = StartHost();
         await using var client = await ConnectAsync(host);
 
         var opened = await client.OpenAsOwnerAsync("x", Wanted, _warnings.Add);
 
         Assert.Equal(2, opened.Attributes.MaxSections);
-        Assert.Matches("^Could not raise MaxSections from 2 to 9 for checkpoint 'x': .*'checkpoint upgrade'", Assert.Single(_warnings));
+        Assert.Matches("^Could not raise MaxSections from 2 to 9 for checkpoint 'x': .* uses protocol 8", Assert.Single(_warnings));
         Assert.Equal(AisTime.End, Assert.Single(host.Received.OfType<SetRetention>()).Duration);
-        Assert.Empty(host.Received.OfType<RaiseLimits>());
     }
 
     [Fact(DisplayName = "After the upgrade the owner raises the limits without a restart")]
     public async Task Retry()
     {
-        await using var host = HostWith(SessionId.New(isRelayed: false));
+        await using var host = StartHost();
         await using var client = await ConnectAsync(host);
         await client.OpenAsOwnerAsync("x", Wanted, _warnings.Add);
         Assert.Single(_warnings);
@@ -46,11 +45,7 @@ public sealed class OwnerBeforeUpgradeTests
         Assert.Equal(9u, await _raised.Task.WaitAsync(HostUnderTest.Patience));
     }
 
-    private FakeGateway HostWith(SessionId session) =>
-        new(request => [AnswerTo(request.Command) with { Id = request.Id }])
-        {
-            Greeting = () => (Welcome)FakeGateway.Welcome with { Session = session },
-        };
+    private FakeGateway StartHost() => new(request => [AnswerTo(request.Command) with { Id = request.Id }]);
 
     private async Task<CheckpointClient> ConnectAsync(FakeGateway host)
     {

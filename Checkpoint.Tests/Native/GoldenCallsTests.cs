@@ -33,10 +33,7 @@ public sealed class GoldenCallsTests
     [Fact(DisplayName = "The C library sends the golden requests and understands the golden answers and pushes")]
     public async Task Both_directions()
     {
-        await using var host = new FakeGateway(Replies)
-        {
-            Greeting = () => (Welcome)FakeGateway.Welcome with { Session = SessionId.New(isRelayed: false) },
-        };
+        await using var host = new FakeGateway(Replies);
 
         var run = await NativeRun.OfAsync(NativeBuild.PathOf("golden_calls"), [], host.Path, TimeSpan.FromSeconds(60));
 

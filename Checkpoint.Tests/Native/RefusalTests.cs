@@ -251,6 +251,35 @@ public sealed class RefusalTests
         Assert.Equal(debug.Length == 0 ? "" : $"libSaCkpt: {host.Path}: no view?serves (the host answers 6)\n", run.Error);
     }
 
+    [Fact(DisplayName = "At a host before release 0.9 Initialize answers VERSION, and CHECKPOINT_DEBUG names the host and the step")]
+    public async Task An_old_host()
+    {
+        await using var host = new FakeGateway(request => [Answered(request)]) { Greeting = () => FakeGateway.OldWelcome };
+
+        var run = await NativeRun.OfAsync(
+            NativeBuild.PathOf("refusals"), ["absent", "2", "2"], host.Path, Patience, ("CHECKPOINT_DEBUG", "1"));
+
+        Assert.Equal("saCkptInitialize 3\n", run.Out);
+        Assert.Equal($"libSaCkpt: {host.Path}: {Client.OldHostTests.Refusal} (Initialize answers 3)\n", run.Error);
+    }
+
+    [Fact(DisplayName = "When its host comes back with a release before 0.9, a program's calls answer VERSION, and none is sent")]
+    public async Task A_host_that_comes_back_old()
+    {
+        var welcomes = 0;
+        await using var host = new FakeGateway(request => request.Command is SetActiveReplica ? null : [Answered(request)])
+        {
+            Greeting = () => ++welcomes == 1 ? FakeGateway.Welcome : FakeGateway.OldWelcome,
+        };
+        (string, string)[] settings = [("CHECKPOINT_TIMEOUT_MS", "1000"), ("CHECKPOINT_DEBUG", "1")];
+
+        var run = await NativeRun.OfAsync(NativeBuild.PathOf("refusals"), ["gone"], host.Path, Patience, settings);
+
+        Assert.Equal("saCkptActiveReplicaSet 5\nsaCkptCheckpointUnlink 3\nsaCkptFinalize 1\n", run.Out);
+        Assert.Equal($"libSaCkpt: {host.Path}: {Client.OldHostTests.Refusal} (the host answers 3)\n", run.Error);
+        Assert.IsType<SetActiveReplica>(host.Received.Last());
+    }
+
     [Fact(DisplayName = "A socket path that no kernel takes answers LIBRARY, too")]
     public async Task A_path_that_is_too_long() =>
         Assert.Equal(["saCkptInitialize 2"], await RunAsync("/" + new string('x', 200), "absent", "2", "2"));
@@ -298,8 +327,8 @@ public sealed class RefusalTests
         Open open => new Opened(3, new IncarnationId(Guid.NewGuid()), open.Attributes!),
         Attach attach => new Opened(3, attach.Incarnation, new CreationAttributes(CreationFlags.WriteAllReplicas, 8192, 0, 8, 1024, 32)),
         IterationInitialize => new IterationOpened(4),
-        TrackFrom => new Tracked(0, []),
-        Scan => new Data([new byte[sizeof(uint)]]),
+        TrackAndCompare => new Tracked(0, []),
+        ScanLocal => new Data([new byte[sizeof(uint)]]),
         _ => null,
     });
 

@@ -21,7 +21,6 @@ public sealed class TrackerTests
             after a failed read:
             when reads work again: b=0+10 a=0+10
             after a failed iteration: a=0+10
-            at a host that cannot list: a=0+10
 
             """,
             run.Out + run.Error);

@@ -25,7 +25,7 @@ public sealed class LastRunTests : IDisposable
         Assert.Null(new LastRun(copy, "boot").Read());
     }
 
-    [Fact(DisplayName = "Release 0.5 reads a relay's last run, and one that it has recorded counts unless it is older than the boot")]
+    [Fact(DisplayName = "Release 0.9 reads a relay's last run, and one without its origin counts unless it is older than the boot")]
     public void Earlier_release()
     {
         var last = LastRun.In(_directory);

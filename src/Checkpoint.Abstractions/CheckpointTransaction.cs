@@ -2,7 +2,7 @@ namespace Checkpoint;
 
 /// <summary>
 /// Conditions on sections of one checkpoint, and changes that <see cref="ICheckpoint.CommitAsync"/> makes in one update if they all hold.
-/// It may have 262,144 of each (10,240 before host protocol 7, and 1,048,576 conditions from protocol 8 on), and one change for each section.
+/// It may have 1,048,576 conditions and 262,144 changes, with one change for each section.
 /// Its methods return the transaction itself. Not thread-safe.
 /// </summary>
 public sealed class CheckpointTransaction

@@ -51,8 +51,7 @@ public interface ICheckpoint : IAsyncDisposable
     /// <summary>Makes all changes of the transaction in one update, or none. No reader sees a part of them, also after a failover.</summary>
     /// <exception cref="CheckpointException">
     /// FAILED_OPERATION if a condition does not hold, or what a single change would throw; <see cref="CheckpointException.ErroneousIndex"/>
-    /// is that of the condition or of the change. BAD_OPERATION for a condition in an asynchronous checkpoint. NOT_SUPPORTED until
-    /// <c>checkpoint upgrade</c> has raised the cluster to host protocol 5.
+    /// is that of the condition or of the change. BAD_OPERATION for a condition in an asynchronous checkpoint.
     /// </exception>
     ValueTask CommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} has no transactions");
@@ -205,8 +204,8 @@ public interface ICheckpoint : IAsyncDisposable
     /// the earlier attributes can still open the checkpoint.
     /// </summary>
     /// <exception cref="CheckpointException">
-    /// NOT_SUPPORTED until <c>checkpoint upgrade</c> has raised the cluster to host protocol 9. TRY_AGAIN while a joining host copies the
-    /// checkpoint. BAD_OPERATION for more sections where MaxSections is 1, and for a Redis database. INVALID_PARAM.
+    /// TRY_AGAIN while a joining host copies the checkpoint. BAD_OPERATION for more sections where MaxSections is 1, and for a Redis
+    /// database. INVALID_PARAM. NOT_SUPPORTED at hosts of 0.9 that still need <c>checkpoint upgrade</c>.
     /// </exception>
     ValueTask RaiseLimitsAsync(CheckpointLimits limits, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} cannot raise limits");

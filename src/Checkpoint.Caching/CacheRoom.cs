@@ -94,15 +94,6 @@ internal sealed class CacheRoom(long maxBytes, AccessRecorder uses, CacheLog log
         var transaction = new CheckpointTransaction();
         foreach (var id in batch)
             transaction.Delete(id);
-        try
-        {
-            await checkpoint.CommitAsync(transaction, cancel).ConfigureAwait(false);
-        }
-        catch (CheckpointException e) when (e.Status == AisStatus.NotSupported)
-        {
-            // Host protocol 4 has no transactions.
-            foreach (var id in batch)
-                await checkpoint.TryDeleteSectionAsync(id, cancel: cancel).ConfigureAwait(false);
-        }
+        await checkpoint.CommitAsync(transaction, cancel).ConfigureAwait(false);
     }
 }

@@ -18,12 +18,11 @@ internal sealed class SetBatcher
     private readonly Lock _gate = new();
     private Batch? _waiting;
     private int _inFlight;
-    private volatile bool _hasTransactions = true;
 
     public ValueTask SetAsync(ICheckpoint checkpoint, SectionId id, byte[] content, SectionExpiration expiration, CancellationToken cancel)
     {
         SendEarlierSet(id);
-        return BlockingCalls.AreOn || content.Length > EntryMaxBytes || !_hasTransactions
+        return BlockingCalls.AreOn || content.Length > EntryMaxBytes
             ? checkpoint.SetAsync(id, content, expiration, cancel: cancel)
             : SetSmallAsync(checkpoint, id, content, expiration, cancel);
     }
@@ -54,9 +53,7 @@ internal sealed class SetBatcher
         }
         catch (CheckpointException refused) when (!refused.Status.IsOutage())
         {
-            // Nothing was applied, and the cause may be another entry of the batch. Host protocol 4 refuses all transactions.
-            if (refused.Status == AisStatus.NotSupported)
-                _hasTransactions = false;
+            // Nothing was applied, and the cause may be another entry of the batch.
             await checkpoint.SetAsync(id, content, expiration, cancel: cancel).ConfigureAwait(false);
         }
     }

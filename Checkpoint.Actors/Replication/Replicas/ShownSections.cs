@@ -16,7 +16,6 @@ namespace Checkpoint.Actors.Replication;
 public sealed class ShownSections
 {
     private readonly SafeBuffer _memory;
-    private readonly Func<long, long>? _toMonotonic;
     private readonly ulong[] _hashes;
     private readonly uint[] _sequences;
     private readonly byte[] _turns;
@@ -28,10 +27,8 @@ public sealed class ShownSections
 
     /// <param name="memory">As <see cref="ShownLayout"/> has it, all zeros; each access of it is a barrier. Readers may not write to it.</param>
     /// <param name="slots">A multiple of <see cref="ShownLayout.Ways"/>.</param>
-    /// <param name="toMonotonic">Converts a time of the host's clock for clients of earlier releases; null: both clocks are the same.</param>
-    public ShownSections(SafeBuffer memory, int slots, Func<long, long>? toMonotonic = null)
+    public ShownSections(SafeBuffer memory, int slots)
     {
-        _toMonotonic = toMonotonic;
         (_memory, _hashes, _sequences, _turns) = (memory, new ulong[slots], new uint[slots], new byte[slots / ShownLayout.Ways]);
         memory.Write(ShownLayout.SlotsAt, (uint)slots);
         memory.Write(ShownLayout.HasBootTimesAt, 1u);
@@ -46,7 +43,6 @@ public sealed class ShownSections
             return;
         _until = until;
         _memory.Write(ShownLayout.BootUntilAt, until);
-        _memory.Write(ShownLayout.UntilAt, _toMonotonic?.Invoke(until) ?? until);
     }
 
     /// <summary>The host would answer a read of it at once, with these bytes.</summary>

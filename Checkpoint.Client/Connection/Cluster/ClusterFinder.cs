@@ -84,6 +84,13 @@ internal sealed class ClusterFinder : ReceiveActor
     private void OnAdmission(Admission admission)
     {
         (_joining, _credentialsCheck) = (null, null);
+        if (admission.Reply.Welcome.VersionRefusal is { } refusal)
+        {
+            LinkTo(admission, "").Leave(refusal.Reason);
+            _connection.Refused(admission.Attempt, refusal);
+            return;
+        }
+
         if (_transport == ClientTransport.Akka)
         {
             Use(admission, ThroughAkka);

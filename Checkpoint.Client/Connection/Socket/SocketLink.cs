@@ -61,7 +61,7 @@ internal sealed class SocketLink : ISessionLink
         }
         catch (GatewayRefusedException refused)
         {
-            return (null, new SessionProtocol.Farewell(refused.Status, refused.Message), refused.Message);
+            return (null, new SessionProtocol.Farewell(refused.Status, refused.Reason), refused.Message);
         }
         catch (Exception e) when (ThreadSocket.Ends(e) || e is WireFormatException or ArgumentException)
         {

@@ -50,7 +50,7 @@ internal sealed partial class ConnectionState
         foreach (var call in _pending.Values.Select(pending => pending.Call).OfType<Call>())
             End(call, call.ChangesNothing ? Refusal(AisStatus.BadHandle, why) : Refusal(AisStatus.Timeout, $"{why}; it may have been done"));
         foreach (var call in _toAskAgain.Concat(_ready))
-            End(call, Refusal(AisStatus.BadHandle, why));
+            End(call, Refusal(ClosedStatus, why));
     }
 
     /// <summary>The next session does it, in its place among the calls that were not sent yet.</summary>
@@ -61,7 +61,7 @@ internal sealed partial class ConnectionState
     }
 
     private void Expire(Call call) => End(call, call.SentIn == 0
-        ? Refusal(AisStatus.TryAgain, $"it was not sent before its deadline: {WhyNotSent(call)}")
+        ? Refusal(_refusal == AisStatus.Version ? _refusal : AisStatus.TryAgain, $"it was not sent before its deadline: {WhyNotSent(call)}")
         : Refusal(AisStatus.Timeout, "no answer before the deadline; it may have been done"));
 
     private string WhyNotSent(Call call) =>

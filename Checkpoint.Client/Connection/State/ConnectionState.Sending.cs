@@ -71,24 +71,6 @@ internal sealed partial class ConnectionState
     private void SendCall(Call call, long now, List<ConnectionEffect> effects)
     {
         var command = call.Command;
-        if (command is SessionProtocol.Change { Op: ContentOp.Transaction } && _welcome!.Session.IsOfOldHost)
-        {
-            End(call, Refusal(AisStatus.NotSupported, "transactions need host protocol 5: upgrade every host, then run 'checkpoint upgrade'"));
-            return;
-        }
-
-        if (command is SessionProtocol.ReadStale && !_welcome!.Session.HasStaleReads)
-        {
-            End(call, Refusal(AisStatus.NotSupported, $"stale reads need release 0.5, and {HostName} runs an older one"));
-            return;
-        }
-
-        if (command is SessionProtocol.RaiseLimits && !_welcome!.Session.KnowsRaisedLimits)
-        {
-            End(call, Refusal(AisStatus.NotSupported, "this needs host protocol 9: upgrade every host, then run 'checkpoint upgrade'"));
-            return;
-        }
-
         var remote = 0UL;
         if (call.Handle != 0)
         {

@@ -80,8 +80,8 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
 
     public bool IsClosed => _phase == Phase.Closed;
 
-    /// <summary>The reason given to <see cref="Deny"/>, if that closed the client.</summary>
-    public string? Denial { get; private set; }
+    /// <summary>What was given to <see cref="Deny"/>, if that closed the client.</summary>
+    public SessionProtocol.Farewell? Denial { get; private set; }
 
     public void Start(long now, List<ConnectionEffect> effects)
     {
@@ -92,7 +92,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     public void Submit(Call call, long now, List<ConnectionEffect> effects)
     {
         if (_phase == Phase.Closed)
-            call.Answer(Denial is null ? Refusal(AisStatus.BadHandle, "the client was disposed of") : Refusal(AisStatus.Access, Denial));
+            call.Answer(Refusal(ClosedStatus, Denial?.Reason ?? "the client was disposed of"));
         else if (_deadlines.Count >= waitingCallsMax + OutstandingMax)
             call.Answer(Refusal(AisStatus.TryAgain, $"{_deadlines.Count} calls are already unanswered, at most {waitingCallsMax + OutstandingMax}"));
         else if (call.Handle == 0)
@@ -137,10 +137,13 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     }
 
     /// <summary>A host answered an attempt to join with a farewell; the next attempt comes when this one's time is over.</summary>
-    public void Refused(int attempt, SessionProtocol.Farewell farewell)
+    public void Refused(int attempt, SessionProtocol.Farewell farewell, List<ConnectionEffect> effects)
     {
-        if (_phase == Phase.Joining && attempt == _attempt)
-            (_refusal, _whyNotConnected) = (farewell.Status, $"refused: {farewell.Status}, {farewell.Reason}");
+        if (_phase != Phase.Joining || attempt != _attempt)
+            return;
+        (_refusal, _whyNotConnected) = (farewell.Status, $"refused: {farewell.Status}, {farewell.Reason}");
+        if (farewell.Status == AisStatus.Version)
+            Deny(farewell, effects);
     }
 
     /// <summary>A host has welcomed this attempt, and a better way to it is being tried: that may take longer than to find another host.</summary>
@@ -161,12 +164,12 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
     }
 
     /// <summary>Closes a client that the hosts will never admit. One that has had a session keeps trying: the address may belong to another cluster by now.</summary>
-    public void Deny(string why, List<ConnectionEffect> effects)
+    public void Deny(SessionProtocol.Farewell denial, List<ConnectionEffect> effects)
     {
         if (_phase == Phase.Closed || Generation > 0)
             return;
-        Denial = why;
-        Close(why, effects);
+        Denial = denial;
+        Close(denial.Reason, effects);
     }
 
     /// <summary>The host moves, although no message of it is whole.</summary>
@@ -292,6 +295,8 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             effects.Add(new ConnectionEffect.Leave(why, SaysFarewell: true));
         effects.Add(new ConnectionEffect.StatusChanged(ConnectionStatus.Closed, "", why));
     }
+
+    private AisStatus ClosedStatus => Denial?.Status ?? AisStatus.BadHandle;
 
     private int OutstandingMax => _welcome?.OutstandingMax ?? 0;
 

@@ -20,11 +20,6 @@ int64_t deadline_now(void)
     return now_on(CLOCK_BOOTTIME);
 }
 
-int64_t deadline_monotonic_now(void)
-{
-    return now_on(CLOCK_MONOTONIC);
-}
-
 int64_t deadline_after(int64_t duration)
 {
     int64_t now = deadline_now();
@@ -51,7 +46,7 @@ int deadline_poll_ms(int64_t deadline)
 static struct timespec timespec_of(int64_t deadline)
 {
     int64_t left = deadline_left(deadline);
-    int64_t now = deadline_monotonic_now();
+    int64_t now = now_on(CLOCK_MONOTONIC);
     int64_t until = left >= DEADLINE_NEVER - now ? DEADLINE_NEVER : now + left;
     return (struct timespec){.tv_sec = (time_t)(until / NS_PER_S), .tv_nsec = (long)(until % NS_PER_S)};
 }

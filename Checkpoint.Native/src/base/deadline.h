@@ -18,9 +18,6 @@
 
 int64_t deadline_now(void);
 
-/* CLOCK_MONOTONIC, in nanoseconds. */
-int64_t deadline_monotonic_now(void);
-
 /* The duration SA_TIME_MAX is infinite; other large ones do not wrap. */
 int64_t deadline_after(int64_t duration);
 

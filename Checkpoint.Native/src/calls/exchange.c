@@ -231,5 +231,6 @@ SaAisErrorT exchange_perform(struct exchange *exchange, const struct target *tar
             pause_until(client, until);
     }
     pthread_mutex_unlock(&client->lock);
-    return is_unknown && (error == SA_AIS_ERR_TRY_AGAIN || hides_a_change(error, request, deadline)) ? SA_AIS_ERR_TIMEOUT : error;
+    bool says_not_done = error == SA_AIS_ERR_TRY_AGAIN || error == SA_AIS_ERR_VERSION;
+    return is_unknown && (says_not_done || hides_a_change(error, request, deadline)) ? SA_AIS_ERR_TIMEOUT : error;
 }

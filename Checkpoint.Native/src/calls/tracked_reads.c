@@ -66,7 +66,7 @@ static void await_last_writes(struct checkpoint *checkpoint)
     struct target target = {.client = client, .checkpoint = checkpoint};
     struct request request;
     struct exchange exchange;
-    if (!client->host_has_comparisons || !request_init_for_handle(&request, COMMAND_SCAN_LOCAL, 0))
+    if (!request_init_for_handle(&request, COMMAND_SCAN_LOCAL, 0))
         return;
     wire_put_u32(&request.fixed, UINT32_MAX);
     request_finish(&request);

@@ -156,10 +156,6 @@ void async_track(struct checkpoint *checkpoint)
     if (checkpoint->is_tracker_asking || checkpoint->attachment != ATTACHED || client->link != LINK_UP)
         return;
     enum tracker_request kind = tracker_next_request(checkpoint->tracker);
-    if (kind == REQUEST_REPORT && !client->host_has_comparisons) {
-        tracker_on_reported(checkpoint->tracker); /* An older host would end the session at the report. */
-        kind = tracker_next_request(checkpoint->tracker);
-    }
     if (kind == REQUEST_NOTHING)
         return;
     struct request request;
@@ -203,7 +199,7 @@ void async_untrack(struct checkpoint *checkpoint)
 static void report_loss(struct checkpoint *checkpoint)
 {
     struct request request;
-    if (checkpoint->tracker == NULL || !checkpoint->client->host_has_comparisons)
+    if (checkpoint->tracker == NULL)
         return;
     bool is_built = tracking_report_build(&request, checkpoint, MISSED_CHECKPOINT_LOST);
     struct async *async = create_own(checkpoint, is_built ? &request : NULL, PURPOSE_REPORT);

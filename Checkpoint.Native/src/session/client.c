@@ -127,6 +127,8 @@ static SaAisErrorT answer_to(int connect_error)
 
 SaAisErrorT client_absence(const struct client *client)
 {
+    if (client->refusal == SA_AIS_ERR_VERSION && client->connect_error == 0)
+        return SA_AIS_ERR_VERSION;
     if (client->connect_error_since == 0 || deadline_now() - client->connect_error_since < LASTING)
         return SA_AIS_ERR_TRY_AGAIN;
     return answer_to(client->connect_error);

@@ -117,7 +117,7 @@ struct client {
     /* Where the host listens. */
     char *socket_path;
     bool finalized;
-    /* What the host said when it refused or ended a session; OK when it never did. */
+    /* What the host said when it refused or ended a session, or VERSION for an old host; OK again at the next session. */
     SaAisErrorT refusal;
     /* Why the last attempt to connect failed (errno), and since when it is this reason; 0 when it did not. */
     int connect_error;
@@ -129,8 +129,6 @@ struct client {
     bool was_welcomed;
     /* The last session went through a relay. */
     bool is_relayed;
-    /* See has_comparisons of the welcome. */
-    bool host_has_comparisons;
     /* The host iterates by the length of the ids, and then by their bytes. */
     bool host_sorts;
     /* Some handle has taken events for which the host has no credit yet. */

@@ -107,10 +107,10 @@ static bool take_gap(struct client *client, struct wire_reader *reader)
 static void link_welcomed(struct client *client, const struct welcome *welcome)
 {
     client->link = LINK_UP;
+    client->refusal = SA_AIS_OK;
     client->is_settled = false;
     client->is_relayed = welcome->is_relayed;
-    client->host_has_comparisons = welcome->has_comparisons;
-    client->host_sorts = welcome->has_comparisons && welcome->profile == PROFILE_OPENSAF;
+    client->host_sorts = welcome->profile == PROFILE_OPENSAF;
     client->outstanding_max = welcome->outstanding_max;
     if (!client->was_welcomed) /* Before the program has the handle; after that the rules stay. */
         rules_init(&client->rules, (enum profile)welcome->profile, &client->requested);
@@ -142,7 +142,13 @@ static bool take_greeting(struct client *client, uint8_t type, struct wire_reade
     struct welcome welcome;
     if (type != MESSAGE_WELCOME || client->link != LINK_GREETING || !message_read_welcome(reader, &welcome))
         return false;
-    link_welcomed(client, &welcome);
+    if (!welcome.is_of_old_host) {
+        link_welcomed(client, &welcome);
+        return true;
+    }
+    if (client->explains)
+        reason_note_old_host(client, welcome.name);
+    link_dismissed(client, SA_AIS_ERR_VERSION);
     return true;
 }
 

@@ -37,6 +37,18 @@ static bool is_due(const struct reason *last, const struct reason *next)
     return last->noted_at == 0 || next->noted_at - last->noted_at >= (is_same ? SAME_AFTER : OTHER_AFTER);
 }
 
+static void keep(struct client *client, struct reason next, bool may_be_last)
+{
+    if (!client->was_welcomed) { /* Initialize tells it, if it fails. */
+        client->reason = next;
+        return;
+    }
+    next.noted_at = deadline_now();
+    next.is_to_tell = true;
+    if (may_be_last || is_due(&client->reason, &next))
+        client->reason = next;
+}
+
 void reason_note(struct client *client, uint8_t type, struct wire_reader reader)
 {
     bool is_farewell = type == MESSAGE_FAREWELL;
@@ -50,15 +62,17 @@ void reason_note(struct client *client, uint8_t type, struct wire_reader reader)
     struct reason next = {.text = "no reason is given", .status = status};
     if (is_farewell || wire_bool(&reader))
         read_text(&reader, next.text);
-    if (!client->was_welcomed) { /* Initialize tells it, if it fails. */
-        client->reason = next;
-        return;
-    }
-    next.noted_at = deadline_now();
-    next.is_to_tell = true;
-    bool has_left = is_farewell && status == SA_AIS_ERR_UNAVAILABLE && client->link == LINK_UP; /* May be the last word. */
-    if (has_left || is_due(&client->reason, &next))
-        client->reason = next;
+    bool has_left = is_farewell && status == SA_AIS_ERR_UNAVAILABLE && client->link == LINK_UP;
+    keep(client, next, has_left);
+}
+
+void reason_note_old_host(struct client *client, struct wire_reader name)
+{
+    char host[REASON_BYTES] = "the host";
+    struct reason next = {.status = SA_AIS_ERR_VERSION};
+    read_text(&name, host);
+    (void)snprintf(next.text, sizeof next.text, "%.128s runs a release before 0.9: upgrade the hosts first", host);
+    keep(client, next, false);
 }
 
 void reason_tell(struct client *client)

@@ -11,6 +11,9 @@
 /* Of any message, of which the type has been read. With the lock. */
 void reason_note(struct client *client, uint8_t type, struct wire_reader reader);
 
+/* For the welcome of a host before release 0.9, whose name the reader stands at. With the lock. */
+void reason_note_old_host(struct client *client, struct wire_reader name);
+
 /* By the thread that noted it, without the lock. */
 void reason_tell(struct client *client);
 

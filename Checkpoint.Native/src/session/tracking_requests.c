@@ -10,13 +10,13 @@ bool tracking_report_build(struct request *request, const struct checkpoint *che
     return true;
 }
 
-static enum command command_of(const struct client *client, enum tracker_request kind)
+static enum command command_of(enum tracker_request kind)
 {
     switch (kind) {
     case REQUEST_SUBSCRIBE:
-        return client->host_has_comparisons ? COMMAND_TRACK_AND_COMPARE : COMMAND_TRACK_FROM;
+        return COMMAND_TRACK_AND_COMPARE;
     case REQUEST_PAGE:
-        return client->host_has_comparisons ? COMMAND_SCAN_LOCAL : COMMAND_SCAN;
+        return COMMAND_SCAN_LOCAL;
     default:
         return COMMAND_READ;
     }
@@ -35,7 +35,7 @@ bool tracking_request_build(struct request *request, const struct checkpoint *ch
 {
     if (kind == REQUEST_REPORT)
         return tracking_report_build(request, checkpoint, MISSED_OVERFLOW);
-    if (!request_init_for_handle(request, command_of(checkpoint->client, kind), 1))
+    if (!request_init_for_handle(request, command_of(kind), 1))
         return false;
     if (kind == REQUEST_PAGE)
         wire_put_u32(&request->fixed, tracker_cursor(checkpoint->tracker));
@@ -58,21 +58,14 @@ static enum tracking_outcome take_subscription(struct change_tracker *tracker, s
     return TRACKING_DONE;
 }
 
-static enum tracking_outcome take_page(struct checkpoint *checkpoint, struct answer *answer)
+static enum tracking_outcome take_page(struct change_tracker *tracker, struct answer *answer)
 {
     struct page page;
-
-    /* An older host scans no unlinked checkpoint, and none at all under host protocol 4. */
-    bool is_final = answer->status == SA_AIS_ERR_BAD_OPERATION || answer->status == SA_AIS_ERR_NOT_SUPPORTED;
-    if (is_final && !checkpoint->client->host_has_comparisons) {
-        tracker_on_unlistable(checkpoint->tracker);
-        return TRACKING_DONE;
-    }
     if (answer->status != SA_AIS_OK)
         return TRACKING_REFUSED;
     if (!result_page(answer, &page))
         return TRACKING_MALFORMED;
-    tracker_on_page(checkpoint->tracker, page);
+    tracker_on_page(tracker, page);
     return TRACKING_DONE;
 }
 
@@ -82,7 +75,7 @@ enum tracking_outcome tracking_answer_take(struct checkpoint *checkpoint, enum t
     case REQUEST_SUBSCRIBE:
         return take_subscription(checkpoint->tracker, answer);
     case REQUEST_PAGE:
-        return take_page(checkpoint, answer);
+        return take_page(checkpoint->tracker, answer);
     case REQUEST_PROBE:
         /* A refusal that names the element comes from a look at the content. */
         if (answer->status != SA_AIS_OK && answer->erroneous_index < 0)

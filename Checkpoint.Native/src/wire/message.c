@@ -35,7 +35,8 @@ bool message_read_welcome(struct wire_reader *reader, struct welcome *welcome)
     welcome->version = wire_u16(reader);
     const uint8_t *session = wire_raw(reader, SESSION_BYTES);
     welcome->is_relayed = session != NULL && session[7] >> 4 == 7; /* The session's id is then a UUID of version 7. */
-    welcome->has_comparisons = session != NULL && session[8] >> 4 == 0xF;
+    welcome->is_of_old_host = session != NULL && session[8] < 0xF0;     /* Hosts have set this byte since 0.9. */
+    welcome->name = *reader;
     skip_text(reader); /* The host's name, */
     skip_text(reader); /* its address, */
     wire_i64(reader);  /* and its uid. */

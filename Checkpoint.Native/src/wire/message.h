@@ -37,8 +37,6 @@ enum command {
     COMMAND_ITERATION_NEXT = 12,
     COMMAND_ITERATION_END = 13,
     COMMAND_TRACK = 14,
-    COMMAND_TRACK_FROM = 17,
-    COMMAND_SCAN = 19,
     COMMAND_TRACK_AND_COMPARE = 22,
     COMMAND_SCAN_LOCAL = 23,
     COMMAND_REPORT_MISSED = 24,
@@ -103,8 +101,10 @@ struct welcome {
     int32_t outstanding_max;
     uint8_t profile;
     bool is_relayed;
-    /* The host is of release 0.9 or later, and knows the commands 22 to 24. */
-    bool has_comparisons;
+    /* The host runs a release before 0.9. */
+    bool is_of_old_host;
+    /* It stands at the host's name, in the message's memory. */
+    struct wire_reader name;
 };
 
 struct answer {

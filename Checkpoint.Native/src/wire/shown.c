@@ -20,10 +20,7 @@
 
 enum {
     SLOTS_AT = 8,
-    HAS_BOOT_TIMES_AT = 12,
     EPOCH_AT = 16,
-    UNTIL_AT = 24,
-    GIVEN_AT = 32,
     ALIVE_AT = 40,
     BOOT_UNTIL_AT = 48,
     BOOT_GIVEN_AT = 56,
@@ -85,18 +82,13 @@ static bool is_known(const struct shown *shown)
 }
 
 /*
- * False when this process's clock is behind the host's: it is that of another time namespace. The clocks are read last, since the host sets its time anew
- * for every program that connects. A host of an earlier release has CLOCK_MONOTONIC only. After a suspend all its leases seem over, and it is asked.
+ * False when this process's clock is behind the host's: it is that of another time namespace. The clock is read last, since the host sets
+ * its time anew for every program that connects.
  */
-static bool choose_clock(struct shown *shown)
+static bool has_same_clock(const struct shown *shown)
 {
-    bool has_boot_times = load_u32(shown->at + HAS_BOOT_TIMES_AT) != 0;
-    int64_t given = (int64_t)load_u64(shown->at + (has_boot_times ? BOOT_GIVEN_AT : GIVEN_AT));
-    int64_t boot = deadline_now();
-    int64_t now = has_boot_times ? boot : deadline_monotonic_now();
-    shown->until_at = has_boot_times ? BOOT_UNTIL_AT : UNTIL_AT;
-    shown->ahead = boot - now;
-    return given <= now;
+    int64_t given = (int64_t)load_u64(shown->at + BOOT_GIVEN_AT);
+    return given <= deadline_now();
 }
 
 /* Takes the descriptor. */
@@ -108,7 +100,7 @@ static void take(struct shown *shown, int file)
         shown->at = map(file, shown->bytes);
     }
     close(file);
-    if (shown->at != NULL && !(is_known(shown) && choose_clock(shown)))
+    if (shown->at != NULL && !(is_known(shown) && has_same_clock(shown)))
         shown_close(shown);
 }
 
@@ -192,7 +184,7 @@ static bool find(const struct shown *shown, const struct shown_key *key, struct 
 static bool holds(const struct shown *shown, const struct place *place)
 {
     atomic_thread_fence(memory_order_acquire);
-    if (deadline_now() - shown->ahead >= (int64_t)load_u64(shown->at + shown->until_at))
+    if (deadline_now() >= (int64_t)load_u64(shown->at + BOOT_UNTIL_AT))
         return false;
     atomic_thread_fence(memory_order_seq_cst);
     return load_u32(place->slot) == place->sequence && load_u32(place->current_stamp) == place->stamp

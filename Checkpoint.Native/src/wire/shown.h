@@ -15,9 +15,6 @@ struct shown {
     /* NULL: the host shows nothing. */
     const uint8_t *at;
     size_t bytes;
-    /* Where the end of the host's lease is, and by how many nanoseconds deadline_now() was ahead of its clock at the start. */
-    size_t until_at;
-    int64_t ahead;
     /* For what was copied and may have changed meanwhile. */
     uint8_t *copy;
     /* The next bytes of the connection may bring the memory along. */

@@ -46,7 +46,7 @@ public sealed class ConnectFailureTests
         var fault = await FailsAsync(Options(host.Contact));
 
         Assert.Equal(expected, fault.Status);
-        Assert.Contains($"refused: {status}, {reason}", fault.Reason, StringComparison.Ordinal);
+        Assert.EndsWith(expected == status ? reason : $"refused: {status}, {reason}", fault.Reason, StringComparison.Ordinal);
         Assert.DoesNotContain("disposed of", fault.Reason, StringComparison.Ordinal);
     }
 

@@ -104,7 +104,7 @@ public sealed class DirectClientTests : TestKit
             new TransitBudgets(SessionOptions.Defaults.NodeInFlightBytesMax, TimeProvider.System), MemoryWatch.OfProcess(() => 0), SessionOptions.Defaults, _ => { }));
         link.Direct!.Add(Handle, _checkpoint, OpenFlags.Read | OpenFlags.Write);
         link.Send(new SessionProtocol.Welcome(
-            SessionProtocol.Version, new SessionId(Guid.NewGuid()), "node1", _pump.Hosts[0], 1, 1, 64, Profile.Strict));
+            SessionProtocol.Version, SessionId.New(isRelayed: false), "node1", _pump.Hosts[0], 1, 1, 64, Profile.Strict));
         return link;
     }
 

@@ -110,6 +110,7 @@ public sealed record GatewayGreeting(Socket Socket, Stream Stream, FrameReader R
         var reader = new FrameReader(stream, answerBytesMax);
         return reader.Read()?.Message switch
         {
+            SessionProtocol.Welcome { VersionRefusal: { } old } => throw new GatewayRefusedException(old.Status, old.Reason),
             SessionProtocol.Welcome welcome => new GatewayGreeting(socket, stream, reader, welcome),
             SessionProtocol.Farewell farewell => throw new GatewayRefusedException(farewell.Status, farewell.Reason),
             null => throw new EndOfStreamException($"the host (protocol {version}) ended the connection in the handshake"),

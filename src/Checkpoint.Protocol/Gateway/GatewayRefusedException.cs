@@ -4,4 +4,7 @@ namespace Checkpoint.Protocol;
 public sealed class GatewayRefusedException(AisStatus status, string reason) : Exception($"{status}: {reason}")
 {
     public AisStatus Status { get; } = status;
+
+    /// <summary>The message without the status.</summary>
+    public string Reason { get; } = reason;
 }

@@ -25,15 +25,6 @@ public sealed class BootClock : TimeProvider
     /// <inheritdoc/>
     public override long TimestampFrequency => ClockId is null ? Stopwatch.Frequency : AisTime.NanosecondsPerSecond;
 
-    /// <summary>
-    /// On Linux, a timestamp of this clock as one of CLOCK_MONOTONIC: never later than the true one, unless a suspend follows.
-    /// </summary>
-    public static long ToMonotonic(long timestamp)
-    {
-        var monotonic = Stopwatch.GetTimestamp();
-        return timestamp is long.MaxValue or long.MinValue ? timestamp : Saturating.Subtract(timestamp, Instance.GetTimestamp() - monotonic);
-    }
-
     /// <inheritdoc/>
     public override long GetTimestamp() =>
         ClockId is not { } id ? Stopwatch.GetTimestamp()

@@ -65,7 +65,12 @@ public static class SessionProtocol
         long HeartbeatInterval,
         long SilenceMax,
         int OutstandingMax,
-        Profile Profile) : IMessage;
+        Profile Profile) : IMessage
+    {
+        /// <summary>Why no library, relay, mirror or command line uses this host; null if they do.</summary>
+        internal Farewell? VersionRefusal =>
+            Session.IsOfOldHost ? new(AisStatus.Version, $"{HostName} runs a release before 0.9: upgrade the hosts first") : null;
+    }
 
     /// <summary>
     /// The host ends this session: it shuts down (reattach elsewhere), or refuses the client. From a client: it ends, and all it opened is

@@ -34,7 +34,7 @@ public static class ShownFile
             {
                 using var mapped = MemoryMappedFile.CreateFromFile(file, null, 0, MemoryMappedFileAccess.Read, HandleInheritability.None, leaveOpen: true);
                 var memory = mapped.CreateViewAccessor(0, 0, MemoryMappedFileAccess.Read).SafeMemoryMappedViewHandle;
-                return ShownReader.TryOpen(memory, BootClock.Instance, TimeProvider.System);
+                return ShownReader.TryOpen(memory, BootClock.Instance);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
             {

@@ -14,17 +14,11 @@ public static class ShownLayout
     /// <summary>u32: how many slots there are.</summary>
     public const int SlotsAt = 8;
 
-    /// <summary>u32: 1 if <see cref="BootUntilAt"/> and <see cref="BootGivenAt"/> are kept. A host of an earlier release leaves all three 0.</summary>
+    /// <summary>u32: always 1. Otherwise a library of 0.9 would look for the lease in the bytes 24 to 39, which stay 0.</summary>
     public const int HasBootTimesAt = 12;
 
     /// <summary>u64: what was shown in an earlier epoch counts no more.</summary>
     public const int EpochAt = 16;
-
-    /// <summary>i64: <see cref="BootUntilAt"/> by CLOCK_MONOTONIC, for clients of earlier releases.</summary>
-    public const int UntilAt = 24;
-
-    /// <summary>i64: <see cref="BootGivenAt"/> by CLOCK_MONOTONIC, for clients of earlier releases.</summary>
-    public const int GivenAt = 32;
 
     /// <summary>u64: the first eight bytes of the host's mutex while the host lives.</summary>
     public const int AliveAt = 40;

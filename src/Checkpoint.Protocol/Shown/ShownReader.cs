@@ -9,31 +9,22 @@ namespace Checkpoint.Protocol;
 /// copied, then the host's right to answer is looked at, then that nothing it had shown was taken back in the meantime. Any thread may read.
 /// </summary>
 /// <param name="memory">Each access of it is a barrier, so they happen in the order in which they stand here.</param>
-/// <param name="untilAt">Where the end of the host's lease is.</param>
-/// <param name="ahead">Nanoseconds by which the reader's clock was ahead of the lease's when the memory was opened.</param>
-public sealed class ShownReader(SafeBuffer memory, ulong untilAt = ShownLayout.BootUntilAt, long ahead = 0) : IDisposable
+public sealed class ShownReader(SafeBuffer memory) : IDisposable
 {
     private readonly int _slots = (int)memory.Read<uint>(ShownLayout.SlotsAt);
 
     /// <summary>Null when this is no such memory, or its clock is another one than this process's.</summary>
     /// <param name="clock">CLOCK_BOOTTIME.</param>
-    /// <param name="monotonic">
-    /// CLOCK_MONOTONIC, for a host of an earlier release; null: the same. Its leases are held against <paramref name="clock"/> too, less the present difference
-    /// of the two. After a suspend they all seem over, and the host is asked.
-    /// </param>
-    public static ShownReader? TryOpen(SafeBuffer memory, TimeProvider clock, TimeProvider? monotonic = null)
+    public static ShownReader? TryOpen(SafeBuffer memory, TimeProvider clock)
     {
         var isKnown = memory.ByteLength >= ShownLayout.FirstSlotAt && memory.Read<ulong>(ShownLayout.MagicAt) == ShownLayout.Magic;
         if (isKnown && memory.Read<uint>(ShownLayout.SlotsAt) is >= ShownLayout.Ways and <= int.MaxValue and var slots
             && (ulong)ShownLayout.BytesFor((int)slots) <= memory.ByteLength)
         {
-            // The clocks are read last: the host sets its time anew for every program that connects.
-            var hasBootTimes = memory.Read<uint>(ShownLayout.HasBootTimesAt) != 0;
-            var given = memory.Read<long>(hasBootTimes ? (ulong)ShownLayout.BootGivenAt : ShownLayout.GivenAt);
-            var boot = clock.GetTimestamp();
-            var now = hasBootTimes ? boot : (monotonic ?? clock).GetTimestamp();
-            if (given <= now)
-                return new ShownReader(memory, hasBootTimes ? (ulong)ShownLayout.BootUntilAt : ShownLayout.UntilAt, boot - now);
+            // The clock is read last: the host sets its time anew for every program that connects.
+            var given = memory.Read<long>(ShownLayout.BootGivenAt);
+            if (given <= clock.GetTimestamp())
+                return new ShownReader(memory);
         }
 
         memory.Dispose();
@@ -86,7 +77,7 @@ public sealed class ShownReader(SafeBuffer memory, ulong untilAt = ShownLayout.B
         && head.Slice(ShownLayout.IdAt, id.Length).SequenceEqual(id)
         && new Guid(head.Slice(ShownLayout.IncarnationAt, 16)) == incarnation.Value;
 
-    private bool IsRightful(TimeProvider clock) => memory.Read<long>(untilAt) is var until && clock.GetTimestamp() - ahead < until;
+    private bool IsRightful(TimeProvider clock) => memory.Read<long>(ShownLayout.BootUntilAt) is var until && clock.GetTimestamp() < until;
 
     /// <summary>None of these comes back once it has changed, so all held when the right was looked at.</summary>
     private bool IsStillShown(uint sequence, ReadOnlySpan<byte> head, ulong at, int stamp) =>
