@@ -33,8 +33,8 @@ FLAGS += $(call quote,$(value CPPFLAGS) $(value CFLAGS))
 LINK_FLAGS = $(call quote,$(value LDFLAGS))
 else ifeq ($(VARIANT),tracker)
 all: $(OUT)/libtracker.so
-SOURCES = $(TRACKER_SOURCES) tests/simulated_tracker.c
-FLAGS += -fPIC
+SOURCES = $(TRACKER_SOURCES) tests/simulated_tracker.c tests/queue_invariants.c
+FLAGS += -fPIC -DVERIFY_INVARIANTS
 VISIBILITY = default
 else
 all: $(LIBRARIES) $(APPLICATIONS) $(addprefix $(OUT)/,shown tracker-rules bench extreme compare compile_commands.json) kit
@@ -109,7 +109,12 @@ $(APPLICATIONS): $(OUT)/%: $(OBJECTS)/tests/%.o $(OUT)/libSaCkpt.so $(LINK_INPUT
 $(OUT)/shown: $(call objects_of,tests/shown.c src/wire/shown.c src/base/deadline.c) $(LINK_INPUTS)
 	$(call link)
 
-$(OUT)/tracker-rules: $(call objects_of,tests/tracker.c $(TRACKER_SOURCES)) $(LINK_INPUTS)
+# The library's own object of the tracker does not verify the invariants. It is a prerequisite for the sake of its headers.
+$(OBJECTS)/verified_tracker.o: src/tracking/change_tracker.c $(OBJECTS)/src/tracking/change_tracker.o
+	$(call compile,$<) -DVERIFY_INVARIANTS -o $@
+
+RULES_SOURCES = tests/tracker.c tests/queue_invariants.c $(filter-out %/change_tracker.c,$(TRACKER_SOURCES))
+$(OUT)/tracker-rules: $(call objects_of,$(RULES_SOURCES)) $(OBJECTS)/verified_tracker.o $(LINK_INPUTS)
 	$(call link)
 
 $(OUT)/bench: $(call objects_of,$(BENCH_SOURCES)) $(OUT)/libSaCkpt.so $(LINK_INPUTS)

@@ -30,17 +30,23 @@ struct queue_limits {
     size_t deletions;
 };
 
+/* The invariants beside the fields hold between two steps of the tracker. */
 struct change_queue {
     struct queue_limits limits;
+
+    /* A section that does not exist has the size 0, and is kept only while its callback is due or in doubt. */
     struct section_set sections;
+    /* Counts the sections that exist, and is at most the peak. */
     size_t existing;
     size_t existing_peak;
 
+    /* A list of exact_count callbacks with exact_bytes in all. None is empty or merged, and there are at most limits.exact. */
     struct notification *first_exact;
     struct notification *last_exact;
     size_t exact_count;
     size_t exact_bytes;
 
+    /* A list of due_count sections, linked both ways. It has exactly those of the set that are marked as due. */
     struct known_section *first_due;
     struct known_section *last_due;
     size_t due_count;
@@ -50,6 +56,13 @@ struct change_queue {
 };
 
 void change_queue_destroy(struct change_queue *queue);
+
+/* Aborts if an invariant is broken. It walks all sections, so only the builds for the tracker's test and for the simulation have it. */
+#ifdef VERIFY_INVARIANTS
+void change_queue_verify(const struct change_queue *queue);
+#else
+#define change_queue_verify(queue) ((void)(queue))
+#endif
 
 /* Whether programs get a callback for such a change. As in OpenSAF, they get none for a creation without data. */
 bool change_is_told(const struct change_read *change);

@@ -8,9 +8,6 @@
 /* After a restore, sequences continue at the view's number shifted by so many bits (docs/WIRE.md). */
 enum { RESTORE_SHIFT = 40 };
 
-/* A host before release 0.9 does not tell a handle's own deletions, so only a comparison removes the sections that it has read. */
-enum { READS_WITHOUT_COMPARISON_MAX = 1 << 20 };
-
 struct comparison {
     uint32_t number;
     uint32_t cursor;
@@ -32,7 +29,6 @@ struct change_tracker {
     uint64_t ticket;
     /* A read with a lower ticket may have been answered by a replica that was behind the last subscription. */
     uint64_t subscribed_ticket;
-    size_t reads_of_unknown;
     bool is_subscribed;
     /* A subscription has succeeded or failed. */
     bool has_begun;
@@ -142,7 +138,6 @@ static void begin_comparison(struct change_tracker *tracker)
     tracker->has_gap = false;
     tracker->tells_all = false;
     tracker->has_doubts = false;
-    tracker->reads_of_unknown = 0;
     tracker->ticket++;
 }
 
@@ -186,19 +181,11 @@ void tracker_on_page(struct change_tracker *tracker, struct page page)
     while (message_next_listed(&page, &listed))
         compare(tracker, &listed);
     tracker->comparison.cursor = page.next_cursor;
-    if (page.next_cursor != 0)
-        return;
-    find_deletions(tracker);
-    end_comparison(tracker);
-}
-
-void tracker_on_unlistable(struct change_tracker *tracker)
-{
-    struct section_set *sections = &tracker->queue.sections;
-    for (struct known_section *section = section_set_next(sections, NULL); section != NULL; section = section_set_next(sections, section))
-        if (section->is_in_doubt || !tracker->comparison.is_first)
-            change_queue_mark(&tracker->queue, section);
-    end_comparison(tracker);
+    if (page.next_cursor == 0) {
+        find_deletions(tracker);
+        end_comparison(tracker);
+    }
+    change_queue_verify(&tracker->queue);
 }
 
 bool tracker_is_comparing(const struct change_tracker *tracker)
@@ -316,6 +303,7 @@ void tracker_on_update(struct change_tracker *tracker, const struct changed *cha
         message_next_change(&rest, &change);
         apply_change(tracker, &change, is_handled);
     }
+    change_queue_verify(&tracker->queue);
 }
 
 void tracker_on_gap(struct change_tracker *tracker, int64_t position)
@@ -344,6 +332,7 @@ void tracker_on_missing(struct change_tracker *tracker, struct section_id id, ui
     struct known_section *section = section_set_find(&tracker->queue.sections, id);
     if (section != NULL && may_be_old(tracker, ticket))
         tell_again(tracker, id);
+    change_queue_verify(&tracker->queue);
 }
 
 void tracker_on_read(struct change_tracker *tracker, struct section_id id, uint64_t ticket)
@@ -352,16 +341,13 @@ void tracker_on_read(struct change_tracker *tracker, struct section_id id, uint6
     bool may_be_forgotten = section == NULL && ticket != tracker->ticket;
     if (may_be_old(tracker, ticket) || may_be_forgotten) {
         tell_again(tracker, id);
-        return;
-    }
-    if (section == NULL) {
-        section = section_of(tracker, id);
-        if (section == NULL)
-            return;
+    } else if (section != NULL) {
+        section->is_known_to_program = true;
+    } else if ((section = section_of(tracker, id)) != NULL) {
         set_existing(tracker, section);
-        tracker->has_doubts |= ++tracker->reads_of_unknown > READS_WITHOUT_COMPARISON_MAX;
+        section->is_known_to_program = true;
     }
-    section->is_known_to_program = true;
+    change_queue_verify(&tracker->queue);
 }
 
 /* The reads of these callbacks would fail too. */
@@ -382,6 +368,7 @@ void tracker_on_failed_read(struct change_tracker *tracker, struct section_id id
     tracker->is_readable = false;
     merge_exact_callbacks(tracker);
     tell_again(tracker, id); /* The program may have taken the failure for a deletion. */
+    change_queue_verify(&tracker->queue);
 }
 
 void tracker_on_failed_iteration(struct change_tracker *tracker)
@@ -399,9 +386,10 @@ struct notification *tracker_take(struct change_tracker *tracker)
 {
     if (tracker_callbacks_due(tracker) == 0)
         return NULL;
-    if (tracker->queue.exact_count > 0)
-        return change_queue_take_exact(&tracker->queue);
-    struct notification *notification = change_queue_take_merged(&tracker->queue);
+    struct notification *notification = change_queue_take_exact(&tracker->queue);
+    if (notification == NULL)
+        notification = change_queue_take_merged(&tracker->queue);
+    change_queue_verify(&tracker->queue);
 
     /* Without memory the callback waits for the answer to a probe, so that a blocking dispatch does not spin. */
     if (notification == NULL)

@@ -46,9 +46,6 @@ void tracker_on_subscribed(struct change_tracker *tracker, int64_t position);
 /* The page is well-formed. */
 void tracker_on_page(struct change_tracker *tracker, struct page page);
 
-/* A host before release 0.9 cannot list this checkpoint, so each known section counts as changed. */
-void tracker_on_unlistable(struct change_tracker *tracker);
-
 void tracker_on_readable(struct change_tracker *tracker);
 void tracker_on_reported(struct change_tracker *tracker);
 
