@@ -48,6 +48,7 @@ public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramew
         protected override async Task<RunSummary> RunTestCollectionsAsync(
             IMessageBus messageBus, CancellationTokenSource cancellationTokenSource)
         {
+            using var skipping = new SkippingBus(messageBus);
             var total = new RunSummary();
             var collections = OrderTestCollections()
                 .OrderBy(collection => RankOf(collection.Item1.DisplayName))
@@ -63,15 +64,13 @@ public sealed class OrderedFramework(IMessageSink diagnostics) : XunitTestFramew
                         return;
 
                     RunningTests.Enter(phase, collection.Item1.DisplayName.Split(' ', '.')[^1]);
-                    using var skipping = new SkippingBus(messageBus);
                     var summary = await RunTestCollectionAsync(skipping, collection.Item1, tests, cancellationTokenSource);
-                    summary.Failed -= skipping.Skipped;
-                    summary.Skipped += skipping.Skipped;
                     lock (total)
                         total.Aggregate(summary);
                 });
             }
 
+            skipping.Conclude(total, DiagnosticMessageSink);
             await ExecutedMethods.SaveAsync();
             return total;
         }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Xunit.Abstractions;
 using Xunit.Sdk;
 
@@ -6,17 +7,26 @@ namespace Checkpoint.Tests;
 /// <summary>Reports a test that ended with <see cref="UnmetNeedException"/> as skipped, since xunit 2 cannot skip a running test.</summary>
 internal sealed class SkippingBus(IMessageBus results) : IMessageBus
 {
-    public int Skipped { get; private set; }
+    private static readonly string UnmetNeed = typeof(UnmetNeedException).FullName!;
+
+    private readonly ConcurrentQueue<string> _reasons = [];
 
     public bool QueueMessage(IMessageSinkMessage message)
     {
-        if (message is not ITestFailed failure)
-            return results.QueueMessage(message);
-        var index = Array.IndexOf(failure.ExceptionTypes, typeof(UnmetNeedException).FullName);
-        if (index < 0)
-            return results.QueueMessage(message);
-        Skipped++;
-        return results.QueueMessage(new TestSkipped(failure.Test, failure.Messages[index]));
+        if (message is ITestFailed failure && Array.IndexOf(failure.ExceptionTypes, UnmetNeed) is >= 0 and var index)
+            message = new TestSkipped(failure.Test, failure.Messages[index]);
+        if (message is ITestSkipped skip)
+            _reasons.Enqueue(skip.Reason);
+        return results.QueueMessage(message);
+    }
+
+    /// <summary>Corrects the counts, and prints the reasons, which "dotnet test" omits unless it writes to a terminal.</summary>
+    public void Conclude(RunSummary total, IMessageSink diagnostics)
+    {
+        total.Failed -= _reasons.Count - total.Skipped;
+        total.Skipped = _reasons.Count;
+        foreach (var (reason, count) in _reasons.CountBy(reason => reason))
+            diagnostics.OnMessage(new DiagnosticMessage($"{count} skipped: {reason}"));
     }
 
     public void Dispose()
