@@ -5,6 +5,7 @@
 #   --version V         instead of the one in Directory.Build.props
 #   --programs FOLDER   takes FOLDER/host and FOLDER/tools, what `dotnet publish` made of Checkpoint.Host and Checkpoint.Cli, and publishes nothing
 #   --no-libraries      makes only checkpointd and checkpoint-tools
+# Other versions of these packages in OUTDIR are moved to OUTDIR/other-versions.
 # Needs the .NET 10 SDK, gcc, make and dpkg-dev. DEBFULLNAME and DEBEMAIL name who makes them.
 set -euo pipefail
 start=$PWD
@@ -115,8 +116,20 @@ build() { # package; what is in $tree
   rm "$tree.sums"
   find "$tree" -type d -exec chmod 755 {} +
   dpkg-deb --root-owner-group --build "$tree" "$output/${package}_${version}_$architecture.deb"
+  move_other_versions "$package"
   rm -rf "$tree"
   mkdir "$tree"
+}
+
+# The manual installs NAME_*.deb, and dpkg keeps the last of these files. As text, 0.9 sorts after 0.10.
+move_other_versions() { # package
+  local file
+  for file in "$output/$1"_*.deb; do
+    [[ ${file##*/} != "$1_${version}_"* ]] || continue
+    mkdir -p "$output/other-versions"
+    mv "$file" "$output/other-versions"
+    echo "deb.sh: moved ${file##*/} to $output/other-versions"
+  done
 }
 
 flags() { DEB_BUILD_MAINT_OPTIONS=hardening=+all dpkg-buildflags --get "$1"; }

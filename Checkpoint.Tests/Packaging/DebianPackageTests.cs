@@ -31,8 +31,12 @@ public sealed partial class DebianPackageTests : IDisposable
         File.CreateSymbolicLink(Path.Combine(programs, "tools"), output.Replace("Checkpoint.Host", "src/Checkpoint.Cli", StringComparison.Ordinal));
         var packages = Path.Combine(_directory.FullName, "packages");
         var version = Version().Match(Repository.Read("Directory.Build.props")).Groups[1].Value;
+        const string Earlier = "checkpointd_0.9.0_amd64.deb"; // As text, it sorts after 0.10.0.
+        Directory.CreateDirectory(packages);
+        await File.WriteAllTextAsync(Path.Combine(packages, Earlier), "the way back");
 
         await RunAsync(Repository.PathOf("packaging/deb.sh"), packages, "--programs", programs);
+        Assert.Equal("the way back", await File.ReadAllTextAsync(Path.Combine(packages, "other-versions", Earlier)));
         string[] names = ["checkpoint-opensaf", "checkpoint-tools", "checkpointd", "libsackpt", "libsackpt-dev"];
         var files = Directory.GetFiles(packages).ToDictionary(file => Path.GetFileName(file).Split('_')[0]);
         Assert.Equal(names, files.Keys.Order(StringComparer.Ordinal));
