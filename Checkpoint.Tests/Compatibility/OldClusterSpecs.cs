@@ -71,10 +71,12 @@ public sealed class OldClusterSpecs : IAsyncLifetime
         var content = await LoadAsync(Release.Sixth);
         var before = await Journal.ViewsAsync();
 
-        var beforeCommit = await KillAtStoreCallAsync("pwrite64", number: 1);
+        var beforeCommit = await KillAtWriteAsync("content.db-wal", number: 1);
         var raised = await Journal.ViewsAsync();
-        var withinCommit = await KillAtStoreCallAsync("pwrite64", number: 2);
-        var afterCommit = await KillAtStoreCallAsync("fsync,fdatasync", number: 1);
+
+        // Each page takes two writes, and SQLite writes one page before the commit.
+        var withinCommit = await KillAtWriteAsync("content.db-wal", number: 4);
+        var afterCommit = await KillAtWriteAsync("last-commit", number: 1);
         _cluster.Launcher = [];
         var hosts = await _cluster.StartAllAsync();
 
@@ -157,16 +159,16 @@ public sealed class OldClusterSpecs : IAsyncLifetime
         return new OldContent(release, "sqlite", _cluster.SocketPath(0));
     }
 
-    /// <summary>Starts both hosts, of which strace kills the first that makes that call on the log of its store.</summary>
+    /// <summary>Starts both hosts, of which strace kills the first that begins that write to a file of its store.</summary>
     /// <returns>The format that this store has afterwards.</returns>
-    private async Task<int> KillAtStoreCallAsync(string calls, int number)
+    private async Task<int> KillAtWriteAsync(string file, int number)
     {
         List<HostUnderTest> hosts = [];
         foreach (var index in (int[])[0, 1])
         {
-            var log = Path.Combine(StoreSpecs.StoreOf(_cluster, index), "content.db-wal");
-            var injection = $"--inject={calls}:signal=KILL:when={number}";
-            _cluster.Launcher = ["strace", "-D", "-f", "-o", "/dev/null", $"--trace={calls}", injection, "-P", log];
+            var path = Path.Combine(StoreSpecs.StoreOf(_cluster, index), file);
+            var injection = $"--inject=pwrite64:signal=KILL:when={number}";
+            _cluster.Launcher = ["strace", "-D", "-f", "-o", "/dev/null", "--trace=pwrite64", injection, "-P", path];
             hosts.Add(_cluster.Start(index));
         }
 
@@ -206,6 +208,6 @@ public sealed class OldClusterSpecs : IAsyncLifetime
 
         Assert.Equal(CliExit.Refused, run.ExitCode);
         var findings = JsonSerializer.Deserialize<JsonElement>(run.Out).GetProperty("findings");
-        return string.Join('\n', findings.EnumerateArray().Select(finding => OldExportTests.Values(finding, ["what", "next"])));
+        return string.Join('\n', findings.EnumerateArray().Select(one => $"{one.GetProperty("what")}. {one.GetProperty("next")}"));
     }
 }
