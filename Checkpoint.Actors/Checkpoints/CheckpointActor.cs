@@ -203,7 +203,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
             Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, DeletedAgain);
         else if (row is Deleted { Reason: DeletionReason.Lost } absent && WasNeverCreated(before.Lives.GetValueOrDefault(absent.Incarnation)))
             Log.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, $"{absent.Incarnation} was never created: its open failed");
-        else if (row is Deleted { Reason: DeletionReason.Lost } lost && !ActiveNames.Checkpoint.Equals(_machine.Name))
+        else if (row is Deleted { Reason: DeletionReason.Lost } lost && !ServiceCheckpoints.TreatmentOf(_machine.Name!).IsDisposable)
             Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, $"{lost.Incarnation} was lost: no running host has a replica");
         else if (ForOperators(row) is { } news)
             Log.Info(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, news);

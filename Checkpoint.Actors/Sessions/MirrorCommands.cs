@@ -44,7 +44,7 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
     }
 
     private static IEnumerable<IncarnationStatus> OfUsers(AgentStatus all) =>
-        all.Incarnations.Where(held => !held.Unlinked && !held.Name.Equals(ActiveNames.Checkpoint) && !held.Name.Equals(MirrorReport.Checkpoint));
+        all.Incarnations.Where(held => !held.Unlinked && ServiceCheckpoints.TreatmentOf(held.Name).IsMirrored);
 
     private static int CountNotMirrored(AgentStatus all) => OfUsers(all).Count(held => held.Level == SaveLevel.Memory);
 

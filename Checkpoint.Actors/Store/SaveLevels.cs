@@ -26,13 +26,11 @@ public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Leve
         Enum.Parse<SaveLevel>(reader.OneOf("store.level", "memory", "background", "fsync"), ignoreCase: true),
         [.. StrongestFirst.SelectMany(level => reader.Texts($"store.{level.ToString().ToLowerInvariant()}", PatternsMax).Select(pattern => (level, pattern)))]);
 
-    /// <summary>A pattern may leave out <c>safCkpt=</c>. The leaders' claims end with their processes, so they are never saved.</summary>
+    /// <summary>A pattern may leave out <c>safCkpt=</c>.</summary>
     public SaveLevel Of(CheckpointName name)
     {
-        if (ActiveNames.Checkpoint.Equals(name))
-            return SaveLevel.Memory;
-        if (MirrorReport.Checkpoint.Equals(name) && AnySaved)
-            return SaveLevel.Background;
+        if (AnySaved && ServiceCheckpoints.TreatmentOf(name).Level is { } own)
+            return own;
         var text = Patterns.Count == 0 ? "" : Encoding.UTF8.GetString(name.Bytes.Span);
         foreach (var (level, pattern) in Patterns)
             if (Matches(pattern, text) || (text.StartsWith(Prefix, StringComparison.Ordinal) && Matches(pattern, text.AsSpan(Prefix.Length))))

@@ -43,7 +43,7 @@ internal sealed class ClusterLossJournal(CheckpointNode node, TimeProvider clock
     {
         foreach (var (key, rows) in await WithoutReplicaAsync(stop))
             if (NewReplay().StateOf(key, rows.Rows.Select(row => (row.Manifest, row.Message)), includesLost: false)?.Name is { } name
-                && !ActiveNames.Checkpoint.Equals(name))
+                && !ServiceCheckpoints.TreatmentOf(name).IsDisposable)
                 await node.Services.Checkpoints.Ask<CheckpointProtocol.IReply>(
                     new CheckpointProtocol.Ping(name, 0, node.Services.Clock.GetTimestamp() + AisTime.FromTimeSpan(RequestTimeout)), 2 * RequestTimeout, stop);
     }

@@ -21,7 +21,7 @@ internal sealed class JournalReplay(long wall, ILoggingAdapter log)
     /// </summary>
     public void Replay(string id, IEnumerable<(string Manifest, ReadOnlyMemory<byte> Message)> rows, bool includesLost, Action<CheckpointLife, CheckpointName> found)
     {
-        if (StateOf(id, rows, includesLost) is not { Name: { } name } state || ActiveNames.Checkpoint.Equals(name))
+        if (StateOf(id, rows, includesLost) is not { Name: { } name } state || ServiceCheckpoints.TreatmentOf(name).IsDisposable)
             return;
         foreach (var life in state.Lives.Values)
         {

@@ -29,7 +29,7 @@ public static class StoreDump
             using var buffered = new BufferedStream(output, 256 * 1024);
             var linked = (opened.Contents?.Checkpoints ?? [])
                 .Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id && !checkpoint.State.Unlinked)
-                .Where(checkpoint => !checkpoint.State.Name.Equals(MirrorReport.Checkpoint));
+                .Where(checkpoint => ServiceCheckpoints.TreatmentOf(checkpoint.State.Name).IsExported);
 
             // A crash may leave two linked checkpoints of one name. The later one replaced the other.
             var newest = linked.GroupBy(checkpoint => checkpoint.State.Name)

@@ -7,7 +7,7 @@ namespace Checkpoint.Actors.Replication;
 public sealed partial class HostMachine
 {
     private static bool IsMirrored(Replica? replica) =>
-        replica is { IsSaved: true, IsJournal: false, State.Unlinked: false } && !replica.Name.Equals(MirrorReport.Checkpoint);
+        replica is { IsSaved: true, IsJournal: false, State.Unlinked: false } && ServiceCheckpoints.TreatmentOf(replica.Name).IsMirrored;
 
     /// <summary>A host that may lack a checkpoint or a write must not answer, because the mirror would follow it.</summary>
     private IReply ListMirrored(ListMirrored list)

@@ -14,7 +14,8 @@ internal static class LastReplicas
     {
         var staying = status.ViewHosts.Where(host => host != leaver && !unfit.ContainsKey(host)).ToHashSet();
         var last = status.Incarnations
-            .Where(held => held.ReplicaHosts.Contains(leaver) && !held.ReplicaHosts.Except(held.Quarantined).Any(staying.Contains) && !ActiveNames.Checkpoint.Equals(held.Name))
+            .Where(held => held.ReplicaHosts.Contains(leaver) && !held.ReplicaHosts.Except(held.Quarantined).Any(staying.Contains))
+            .Where(held => !ServiceCheckpoints.TreatmentOf(held.Name).IsDisposable)
             .Where(held => held.Level == SaveLevel.Memory || status.Store is { IsFailing: true })
             .Select(held => held.Name)
             .ToList();

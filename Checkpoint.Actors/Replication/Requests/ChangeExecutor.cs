@@ -187,20 +187,17 @@ internal sealed class ChangeExecutor(
         if (replica.IsJournal && concrete is not ContentOp.CreateSection)
             return null;
 
-        // A claim of a leader may use the reserve too, or a job would have no leader while others keep the hosts full.
-        var isClaim = ActiveNames.Checkpoint.Equals(replica.Name);
-
-        // So may a lease of Akka, whose split brain resolver downs its own side if it gets none.
-        var isLease = AkkaLeases.Checkpoint.Equals(replica.Name) && growth is > 0 and <= AkkaLeases.GrowthMaxBytes;
-        var grows = growth > 0 && !replica.IsJournal && !isClaim && !isLease;
+        var treatment = ServiceCheckpoints.TreatmentOf(replica.Name);
+        var mayUseReserve = growth > 0 && treatment.Reserve != ReserveUse.None && growth <= treatment.ReserveGrowthMaxBytes;
+        var grows = growth > 0 && !replica.IsJournal && !mayUseReserve;
         if (grows && quota.WithoutMemory() is { } exhausted)
             return new(AisStatus.NoMemory, exhausted);
         if (grows && quota.WithoutDisk(replica.State.Level) is { } failing)
             return new(AisStatus.NoResources, failing);
         var demand = Quota.DemandOf(concrete, growth);
-        var use = grows ? ReserveUse.None : isLease ? ReserveUse.Half : ReserveUse.All;
-        return (grows || isLease || concrete.DataBytes > 0) && quota.Refuse(demand, use) is { } reason
-            ? new((growth == 0 || isClaim || isLease) && quota.FitsReserve(demand) ? AisStatus.TryAgain : AisStatus.NoResources, reason)
+        var use = grows ? ReserveUse.None : mayUseReserve ? treatment.Reserve : ReserveUse.All;
+        return (grows || use == ReserveUse.Half || concrete.DataBytes > 0) && quota.Refuse(demand, use) is { } reason
+            ? new((growth == 0 || mayUseReserve) && quota.FitsReserve(demand) ? AisStatus.TryAgain : AisStatus.NoResources, reason)
             : null;
     }
 

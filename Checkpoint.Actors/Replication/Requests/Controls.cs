@@ -253,8 +253,7 @@ internal sealed class Controls(
             return true;
         }
 
-        // Leaders and the leases of Akka must work while the hosts are full.
-        var usesReserve = ActiveNames.Checkpoint.Equals(state.Name) || AkkaLeases.Checkpoint.Equals(state.Name);
+        var usesReserve = ServiceCheckpoints.TreatmentOf(state.Name).Reserve != ReserveUse.None;
         if (!usesReserve && quota.WithoutMemory() is { } reason)
         {
             control.Answer(new(AisStatus.NoMemory, reason));

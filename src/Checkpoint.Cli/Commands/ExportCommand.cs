@@ -115,7 +115,7 @@ public static class ExportCommand
             // It has the programs that are active, and nothing else: they end with their processes, and a copy would name the dead.
             if (rows.Exists(row => row.Name.Equals(ActiveNames.Checkpoint) && row.Sections > 0))
                 _report.Leaders = await link.CallAsync(client => CountLeadersAsync(client, cancel), cancel);
-            rows.RemoveAll(row => row.Name.Equals(ActiveNames.Checkpoint) || row.Name.Equals(MirrorReport.Checkpoint));
+            rows.RemoveAll(row => !ServiceCheckpoints.TreatmentOf(row.Name).IsExported);
             using var progress = new SectionProgress(invocation.Terminal, rows.Count);
             using var writer = new ExportWriter(output.Stream) { Progress = progress };
             var exporter = new SnapshotExporter(invocation, link, writer);

@@ -32,7 +32,7 @@ internal sealed record MirrorReport(string Name, MirrorState State, string Detai
 
     public const int CountMax = 16;
 
-    /// <summary>It belongs to the service, and is saved, but neither mirrored nor exported.</summary>
+    /// <summary>It belongs to the service.</summary>
     public static readonly CheckpointName Checkpoint = new("safCkpt=checkpoint-mirrors");
 
     public static readonly CreationAttributes Attributes =

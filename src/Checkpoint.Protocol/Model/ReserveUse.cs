@@ -1,4 +1,4 @@
-namespace Checkpoint.Actors.Replication;
+namespace Checkpoint.Protocol;
 
 /// <summary>How much of the hosts' memory reserve an update may take.</summary>
 internal enum ReserveUse
