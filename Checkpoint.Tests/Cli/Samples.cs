@@ -67,7 +67,7 @@ internal static class Samples
             [new("node3", new HostId("127.0.0.1:4713", 9), 1_700_000_000_000_000_000, true), new("node2", Other, 1_700_000_001_500_000_000, false)]),
         SessionProtocol.GetNodeAlarms => new SessionProtocol.NodeAlarms([]),
         SessionProtocol.GetNodeHosts => new SessionProtocol.NodeHosts(
-            4, [new(FakeGateway.Host, new("0.4.0", 4, 5), HostReadiness.Ready), new(Other, HostRelease.Implied, HostReadiness.Ready)]),
+            4, [new(FakeGateway.Host, new("0.4.0", 4, 5), HostReadiness.Ready), new(Other, new("0.3", 4, 4), HostReadiness.Ready)]),
         SessionProtocol.GetNodeRelays => new SessionProtocol.NodeRelays(null, []),
         SessionProtocol.GetNodeRedis => new SessionProtocol.NodeRedis([], []),
         SessionProtocol.GetNodeDelays => new SessionProtocol.NodeDelays([]),
