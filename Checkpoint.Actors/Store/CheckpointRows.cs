@@ -92,16 +92,10 @@ internal sealed class CheckpointRows(long number, ulong checksum = 0, long first
     public void Verify()
     {
         var oldest = _changed.Select(part => part.OldestChangeRow).ToList();
-        Require(oldest.SequenceEqual(oldest.Order()), "The changed parts are in the order of their oldest change rows.");
-        Require(oldest.TrueForAll(row => row >= _firstChangeRow && row <= NextChangeRow), "No part needs a deleted change row.");
-        Require(_contentBytes == _parts.Sum(part => (long)part.Bytes), "The bytes of the content are those of its parts.");
-        Require(_changeBytes == _changeRows.Sum(row => (long)row.Bytes), "The bytes of the changes are those of their rows.");
-
-        static void Require(bool holds, string invariant)
-        {
-            if (!holds)
-                throw new InvalidOperationException($"An invariant is broken: {invariant}");
-        }
+        Invariant.Require(oldest.SequenceEqual(oldest.Order()), "the changed parts are in the order of their oldest change rows");
+        Invariant.Require(oldest.TrueForAll(row => row >= _firstChangeRow && row <= NextChangeRow), "no part needs a deleted change row");
+        Invariant.Require(_contentBytes == _parts.Sum(part => (long)part.Bytes), "the bytes of the content are those of its parts");
+        Invariant.Require(_changeBytes == _changeRows.Sum(row => (long)row.Bytes), "the bytes of the changes are those of their rows");
     }
 
     public void Resize(int parts)

@@ -40,9 +40,6 @@ public sealed partial class HostMachine
     /// <inheritdoc cref="Views.ViewKeeper.IsStarting"/>
     internal bool IsStarting(HostId host) => _keeper.IsStarting(host);
 
-    /// <inheritdoc cref="SlowVerdicts.Verify"/>
-    internal void Verify() => _verdicts.Verify();
-
     /// <summary>The nanoseconds by which the wall clock of a checkpoint's primary is ahead of this host's. Call it between two steps.</summary>
     internal long PrimaryClockOffset(CheckpointName name) =>
         _replicas.Named(name).LastOrDefault(replica => !replica.State.Unlinked) is { } named ? CorrectionOf(named.OrdererHost) : 0;

@@ -257,6 +257,16 @@ public sealed partial class HostMachine
     /// <summary>Between two steps. It needs no lease.</summary>
     internal StaleSource FindStaleSource(CheckpointName name) => StaleSource.Of(name, _replicas.Named(name), _hasHeldAll && !_recovery.IsRecovering);
 
+    /// <summary>The simulation and the tests call it after each step.</summary>
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    internal void Verify()
+    {
+        _keeper.Verify();
+        _verdicts.Verify();
+        foreach (var replica in _replicas.All)
+            replica.Verify(_context.Self);
+    }
+
     /// <summary>Nobody steps it any more.</summary>
     internal void Close()
     {

@@ -114,6 +114,15 @@ internal sealed class Orderer
         }
     }
 
+    /// <inheritdoc cref="OrdererPeer.Verify"/>
+    public void Verify()
+    {
+        if (!IsCurrent)
+            return;
+        foreach (var peer in Peers)
+            peer.Verify(_replica);
+    }
+
     /// <summary>Numbers an update, takes it into the own log and sends it. The caller has checked it and <see cref="CanOrder"/>.</summary>
     public LogEntry Order(LogBody body)
     {

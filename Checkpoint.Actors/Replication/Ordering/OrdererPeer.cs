@@ -40,6 +40,24 @@ internal sealed class OrdererPeer(HostId host, bool isFull, long acked)
     /// <summary>Set until the newcomer counts.</summary>
     public FillSource? Fill { get; set; }
 
+    /// <summary>What holds between two steps, once the primary has all updates of the earlier views.</summary>
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    public void Verify(Replica primary)
+    {
+        Invariant.Require(Acked <= Sent, "a host acknowledges only what it was sent");
+        Invariant.Require(Sent <= primary.Log.End, "only updates of the log are sent");
+        Invariant.Require(primary.Log.First <= Acked + 1, "the primary keeps every update that a host lacks");
+        Invariant.Require(Math.Max(MarkSent, MarkAcked) <= primary.Log.End, "a host knows only of commits of updates in the log");
+        Invariant.Require(IsFull == (Fill is null), "a host either counts for commits or gets a state transfer");
+
+        var before = Acked;
+        foreach (var round in Rounds)
+        {
+            Invariant.Require(before < round && round <= Sent, "the messages on their way are in order, sent and not acknowledged");
+            before = round;
+        }
+    }
+
     /// <summary>
     /// The gap after <see cref="Acked"/> was answered less than <paramref name="interval"/> ago: several messages may
     /// tell of one gap.

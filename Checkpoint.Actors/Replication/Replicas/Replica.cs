@@ -223,6 +223,21 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Bytes by which what is taken in will make the sections longer. A write far beyond a section's end adds more than it has.</summary>
     public long PendingGrowth => _pending?.Growth ?? 0;
 
+    /// <summary>What holds between two steps of its host.</summary>
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    public void Verify(HostId self)
+    {
+        Invariant.Require(Mark <= Log.End, "only updates that the log has had are applied");
+        Invariant.Require(Log.First <= Mark + 1, "the log keeps every update that is not applied");
+        Invariant.Require(!IsFull || Table is not null, "a full replica has a table");
+        Invariant.Require(Stage != ReplicaStage.Absent || (Table is null && Log.IsEmpty), "an absent replica has no content");
+        Invariant.Require(Fill is null || Stage == ReplicaStage.Filling, "only a replica that is catching up gets a state transfer");
+        Invariant.Require(!IsIdle || (IsSettled && Orderer is null), "an idle replica has no work");
+        Invariant.Require(Orderer is null || (IsFull && OrdererHost == self), "only the full replica of the primary's host orders");
+        Invariant.Require(AreWaitersInOrder(), "calls wait for their commits in the order of the log");
+        Orderer?.Verify();
+    }
+
     /// <summary>The next entry of the order enters the log, and what it says of the state counts at once; content waits to be taken in, and for the mark.</summary>
     public void Append(LogEntry entry)
     {
@@ -322,6 +337,9 @@ internal sealed class Replica(IncarnationState state)
         Job?.Cancel();
         Job = null;
     }
+
+    private bool AreWaitersInOrder() =>
+        _waiters is not { Count: > 1 } || _waiters.Zip(_waiters.Skip(1)).All(pair => pair.First.Sequence <= pair.Second.Sequence);
 
     private void Learn(LogEntry entry)
     {

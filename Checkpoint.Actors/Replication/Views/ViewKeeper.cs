@@ -91,6 +91,16 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// <summary>As far as is known now; <see cref="long.MinValue"/> without a lease.</summary>
     public long LeaseUntil => Current is { } view && !IsLeftOut && !IsRetired && !IsSuspended ? heartbeats.LeaseUntil(view) : long.MinValue;
 
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    public void Verify()
+    {
+        if (Current is not { } view)
+            return;
+        Invariant.Require(view.Contains(context.Self), "a host adopts only a view that has it");
+        Invariant.Require(!IsTooOld(view), "a host adopts only a view whose protocol it speaks");
+        Invariant.Require(IsLeftOut || Latest == view, "a host is in the newest view that it knows, or evicted");
+    }
+
     public void OnMembership(IReadOnlyCollection<HostId> up)
     {
         (Up, Near) = ([.. up], [.. up.Union(Mattering)]);

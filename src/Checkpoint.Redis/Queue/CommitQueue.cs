@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using static Checkpoint.Redis.Invariant;
+using static Checkpoint.Protocol.Invariant;
 
 namespace Checkpoint.Redis;
 

@@ -1,4 +1,4 @@
-using static Checkpoint.Redis.Invariant;
+using static Checkpoint.Protocol.Invariant;
 
 namespace Checkpoint.Redis;
 

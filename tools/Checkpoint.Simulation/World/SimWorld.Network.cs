@@ -39,8 +39,6 @@ public sealed partial class SimWorld
     private void Send(SimHost from, MachineOutput.Send send)
     {
         Checker.OnSend(from, send.Message);
-        if (send.Message is HostMessage.SlowVerdict)
-            from.Machine.Verify();
         Sent(send.Message);
         if (from.Mailbox is { } mailbox)
             mailbox.Gather(send);

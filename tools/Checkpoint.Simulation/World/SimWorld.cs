@@ -199,6 +199,7 @@ public sealed partial class SimWorld
         Trace?.Add($"{Time / 1000,10} {host.Id} <- {input}");
         var outputs = _outputs.TryPop(out var spare) ? spare : [];
         host.Gate.Step(input, outputs);
+        host.Machine.Verify();
         foreach (var output in outputs)
             if (output is MachineOutput.Send send)
                 Send(host, send);

@@ -1,3 +1,4 @@
+using Checkpoint.Protocol;
 using Checkpoint.Redis;
 
 namespace Checkpoint.Simulation;
