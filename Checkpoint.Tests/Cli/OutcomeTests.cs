@@ -223,6 +223,18 @@ public sealed class OutcomeTests
         Assert.Contains("512 clients", run.Error);
     }
 
+    [Fact(DisplayName = "A host of a release before 0.9 is refused with VERSION and the step to take, and is asked nothing")]
+    public async Task Old_host()
+    {
+        await using var host = new FakeGateway(_ => null) { Greeting = () => FakeGateway.OldWelcome };
+
+        var run = await CliRun.OfAsync("status", "--socket", host.Path);
+
+        Assert.Equal(ExitCode.Refused, run.ExitCode);
+        Assert.StartsWith("checkpoint: SA_AIS_ERR_VERSION: node1 runs a release before 0.9: upgrade the hosts first\n", run.Error);
+        Assert.Empty(host.Received);
+    }
+
     [Fact(DisplayName = "A socket path that no kernel takes is a message, not a crash")]
     public async Task Path_too_long()
     {

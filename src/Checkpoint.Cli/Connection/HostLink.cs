@@ -81,6 +81,10 @@ public sealed class HostLink : IAsyncDisposable
                 var hello = new SessionProtocol.Hello(SessionProtocol.Version, $"checkpoint-cli {Environment.ProcessId}", AisVersion.B11, profile);
                 return new HostLink(await place.GreetAsync(hello, patience, clock, cancel), place, start, budget, clock);
             }
+            catch (GatewayRefusedException other) when (other.Status == AisStatus.Version)
+            {
+                throw CliFailure.Refused(other.Status, other.Reason);
+            }
             catch (GatewayRefusedException refused)
             {
                 // Scripts that watch a host tell by it one that has all its clients from one that is gone.
