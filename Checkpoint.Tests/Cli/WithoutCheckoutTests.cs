@@ -45,6 +45,8 @@ public sealed class WithoutCheckoutTests
     [InlineData(true, "", "HOME is not set")]
     public async Task Cannot_compile(bool hasCompiler, string home, string text)
     {
+        if (hasCompiler)
+            Native.NativeBuild.RequireCompiler();
         var path = hasCompiler ? Environment.GetEnvironmentVariable("PATH")! : "/nowhere";
 
         var run = await RunAsync(["conformance", "--list"], new() { ["PATH"] = path, ["HOME"] = home });

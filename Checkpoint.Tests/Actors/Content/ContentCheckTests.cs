@@ -34,7 +34,7 @@ public sealed class ContentCheckTests
     };
 
     [Theory(DisplayName = "A bad change gets its code and index, and nothing changes")]
-    [MemberData(nameof(Refusals))]
+    [MemberData(nameof(Refusals), DisableDiscoveryEnumeration = true)]
     public void Refused(string rule, ContentOp op, AisStatus status, int index)
     {
         var driver = new TableDriver().Create("a", 10);
