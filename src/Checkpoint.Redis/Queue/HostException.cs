@@ -16,7 +16,7 @@ internal sealed class HostException(AisStatus status, Reply.Error error) : Reply
     {
         AisStatus.Timeout when isChange => new(answer.Status, new($"ERR outcome unknown: {answer.Reason}")) { IsUnknown = true },
 
-        AisStatus.Timeout or AisStatus.TryAgain => new(AisStatus.TryAgain, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
+        var status when status.IsTransient() => new(AisStatus.TryAgain, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
 
         // A host answers UNAVAILABLE only to a call that it has not begun.
         AisStatus.Unavailable => new(answer.Status, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
