@@ -43,6 +43,28 @@ public sealed class OldClusterSpecs : IAsyncLifetime
     [Trait("Category", "Release")]
     public Task Refusal_at_protocol_4() => AssertRefusalAsync(Release.Third, protocol: 4);
 
+    [NeedsFact(History, DisplayName = "A host that finds a running cluster of protocol 7 only after its check is refused all the same")]
+    public async Task Lost_race()
+    {
+        await LoadAsync(Release.Sixth);
+        _cluster.Program = (await LastBuild.GetAsync()).Host;
+        var old = _cluster.Start(0);
+        await old.LineAsync("its first view", line => line.Contains("adopted view", StringComparison.Ordinal));
+        old.Pause();
+        var views = await ViewNumbersAsync();
+        _cluster.Program = null;
+        var host = _cluster.Start(1);
+        await host.LineAsync("that it has read its store", line => line.Contains("from the store in", StringComparison.Ordinal));
+
+        old.Resume();
+
+        Assert.Equal(HostExit.BadConfiguration, await host.ExitCodeAsync());
+        Assert.Contains(host.Log, line => line.Contains("restarting inside this process: other hosts run", StringComparison.Ordinal));
+        Assert.Contains("node1 runs a cluster of host protocol 7", host.Tail(), StringComparison.Ordinal);
+        Assert.Equal(views, await ViewNumbersAsync());
+        Assert.Equal(1, FormatOfStore(1));
+    }
+
     [NeedsFact(History, DisplayName = "The content outlasts the raise by a start and the way back to 0.9, and fencing numbers rise")]
     public async Task Way_back()
     {

@@ -111,6 +111,23 @@ public sealed class OneClusterSpecs
         Assert.Equal("node1", (await ready)["node"]);
     }
 
+    [Fact(DisplayName = "A host waits for a seed that closes connections and has never used its journal, and starts when that has gone")]
+    public async Task Stranger_at_a_seed()
+    {
+        await using var cluster = HostCluster.Of(2);
+        using var stranger = new TcpListener(IPEndPoint.Parse(cluster.AddressOf(1)));
+        stranger.Start();
+        var host = cluster.Start(0);
+
+        var waits = host.LineAsync("why it waits", line => line.Contains("closes connections without answering", StringComparison.Ordinal));
+        for (var next = stranger.AcceptSocketAsync(); await Task.WhenAny(waits, next) == next; next = stranger.AcceptSocketAsync())
+            (await next).Dispose();
+        stranger.Stop();
+
+        Assert.Contains("waiting for the seed", await waits, StringComparison.Ordinal);
+        Assert.Equal("node1", (await host.ReadyAsync())["node"]);
+    }
+
     [Fact(DisplayName = "Fencing numbers rise across a restart of all hosts, and across the loss of the journal")]
     public async Task Fencing_numbers_rise()
     {
