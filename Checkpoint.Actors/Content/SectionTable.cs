@@ -65,7 +65,7 @@ public sealed class SectionTable
     /// <value>Sections that have an expiration time.</value>
     public int ExpiringCount { get; private set; }
 
-    /// <value>Sections that are Redis streams or above 64 MiB. An export must know of them before it writes its first byte.</value>
+    /// <value>Sections that are Redis streams or above 64 MiB. The command line of 0.9 asks for them before an export.</value>
     public int ExportVersion3Count { get; private set; }
 
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>

@@ -319,7 +319,7 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
     public sealed record ListCheckpoints : Command;
 
-    /// <summary>Ok with a <see cref="CheckpointList"/> of those that have, or once had, Redis keys.</summary>
+    /// <summary>Ok with a <see cref="CheckpointList"/> of those that have, or once had, Redis keys. Only 0.9 asks it.</summary>
     public sealed record ListTaggedCheckpoints : Command;
 
     /// <summary>
@@ -328,7 +328,7 @@ public static class SessionProtocol
     /// </summary>
     public sealed record ListVersion3Checkpoints : Command;
 
-    /// <summary>Ok with <see cref="RaisedList"/>.</summary>
+    /// <summary>Ok with <see cref="RaisedList"/>. Only the command line of 0.9 asks it.</summary>
     /// <param name="Name">Null lists all names.</param>
     internal sealed record ListRaised(CheckpointName? Name = null) : Command;
 
