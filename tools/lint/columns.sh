@@ -7,8 +7,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 export LC_ALL=C.UTF-8 # A column is a character, not a byte.
 
-# Markdown has a paragraph on each line. The lines of fixtures, lists, JSON strings and the solution cannot be broken.
-exempt=(':!*.md' ':!*.md.in' ':!*.txt' ':!*.json' ':!*.sln' ':!*/testdata/*')
+# Markdown has a paragraph on each line. The lines of fixtures, lists, JSON strings, suppressions and the solution cannot be broken.
+exempt=(':!*.md' ':!*.md.in' ':!*.txt' ':!*.json' ':!*.sln' ':!*/CompatibilitySuppressions.xml' ':!*/testdata/*')
 
 git() { command git -c safe.directory='*' -c core.quotepath=off "$@"; }
 
