@@ -263,8 +263,7 @@ public sealed partial class HostMachine
     {
         _keeper.Verify();
         _verdicts.Verify();
-        foreach (var replica in _replicas.All)
-            replica.Verify(_context.Self);
+        _replicas.Verify();
     }
 
     /// <summary>Nobody steps it any more.</summary>
