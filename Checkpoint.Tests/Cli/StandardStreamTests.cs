@@ -50,6 +50,17 @@ public sealed class StandardStreamTests
         Assert.Equal((exitCode, "", error), await run.EndAsync(Patience));
     }
 
+    [Theory(DisplayName = "An output that fails in the middle of a JSON document is exit code 5 too")]
+    [InlineData("get", "words", "a")]
+    [InlineData("dump", "words", "a")]
+    [InlineData("status")]
+    [InlineData("list")]
+    public Task Json_outputs(params string[] arguments) => Outputs(
+        "\"$@\" >/dev/full",
+        ExitCode.LocalFile,
+        """{"error":{"exitCode":5,"message":"the output cannot be written: No space left on device"}}""" + "\n",
+        [.. arguments, "--json"]);
+
     [Fact(DisplayName = "A watch ends with exit code 0 when the reader of its output has gone, without waiting for another change")]
     public async Task Watch_without_a_reader()
     {

@@ -66,6 +66,8 @@ public abstract class SectionOutput : IDisposable
     /// <summary>The frame around the sections is written by hand, so that no more than one section is in memory.</summary>
     private sealed class Json : SectionOutput
     {
+        private const int FrameDepth = 2;
+
         private readonly Terminal _terminal;
         private readonly Utf8JsonWriter _json;
 
@@ -89,6 +91,8 @@ public abstract class SectionOutput : IDisposable
         /// <summary>After a failure too: standard output then holds whole JSON, and the exit code says that it is not all.</summary>
         public override void Dispose()
         {
+            if (_json.CurrentDepth > FrameDepth)
+                return; // The output has failed within a section, and that error is on its way.
             _json.WriteEndArray();
             _json.WriteEndObject();
             _json.Dispose();
