@@ -14,7 +14,9 @@ internal sealed class JoinChecks(ActorSystem system, HostConfiguration configura
 {
     /// <summary>The upgrade needs <c>--force</c>, because this host is missing from the cluster.</summary>
     public const string OlderClusterAdvice = "If all other hosts run 0.9, run 'checkpoint upgrade --force' there. "
-        + "Otherwise stop all hosts, and install this release on each. Before you stop them, export what no store has";
+        + "Otherwise stop all hosts, and install this release on each. "
+        + "Only saved checkpoints survive that stop, so first run 'checkpoint export' with the command line of those hosts. "
+        + "To avoid a stop, install 0.9 on this machine, and then on the others: see docs/UPGRADING.md";
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(250);
 
