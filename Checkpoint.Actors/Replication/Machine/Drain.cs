@@ -75,6 +75,7 @@ internal sealed class Drain(
             }
         }
 
+        left += replicas.Active.Count(MayHaveOnlyLog);
         (left, lonely) = (left + _idle.Count, lonely + (isAlone ? 0 : _idleLonely));
         if (left + lonely == 0 && repeats.IsEmpty && isSearched)
             Answer(AisStatus.Ok, null, all: true);
@@ -115,6 +116,13 @@ internal sealed class Drain(
 
         IsOn = _waiting.Count > 0;
     }
+
+    /// <summary>
+    /// A view change has interrupted the hand-over, and named another primary. That one may still have to fetch writes from this log,
+    /// which this host has acknowledged.
+    /// </summary>
+    private static bool MayHaveOnlyLog(Replica replica) =>
+        replica is { IsFull: true, Orderer: null, AcknowledgesAtCommit: false } && replica.Mark < replica.StartEnd;
 
     private bool IsKept(Replica replica) => replica.State.Active == context.Self && IsFirstStep;
 
