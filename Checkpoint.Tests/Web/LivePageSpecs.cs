@@ -20,10 +20,10 @@ public sealed class LivePageSpecs
 
         """;
 
-    /// <summary>One other host is up but sends no summary, as before an upgrade, and one is on probation.</summary>
+    /// <summary>One other host is up but sends no summary, and one is on probation.</summary>
     private const string Incomplete = """
-        {"address": "a:1", "serving": true, "view": 3, "asksHosts": false, "takeovers": [],
-         "hosts": [{"address": "a:1", "name": "own", "inView": true}, {"address": "b:2", "name": "old", "inView": true, "linked": true},
+        {"address": "a:1", "serving": true, "view": 3, "takeovers": [],
+         "hosts": [{"address": "a:1", "name": "own", "inView": true}, {"address": "b:2", "name": "mute", "inView": true, "linked": true},
                    {"address": "c:3", "name": "sick"}],
          "summaries": [{"address": "a:1", "time": 1, "programs": 4, "redis": {"connections": 0}, "users": [], "refusals": [], "views": [],
                         "alarms": [{"kind": "probation", "subject": "c:3", "text": "c:3 is on probation: it was evicted repeatedly"},
@@ -66,7 +66,7 @@ public sealed class LivePageSpecs
 
             // The page learns the name of the missing host, which is no new event.
             var missing = HostMetricsTests.Reading().Counters!.Missing[0].Host.Address;
-            cluster = $$"""{"hosts": [{"address": "{{missing}}", "name": "late"}], "takeovers": []}""";
+            cluster = $$"""{"hosts": [{"address": "{{missing}}", "name": "late"}], "takeovers": [], "summaries": []}""";
             await page.Locator("#why", new() { HasText = "Missing: late." }).WaitForAsync();
             Assert.Equal(1, await page.Locator("#events li", new() { HasText = "Degraded" }).CountAsync());
 
@@ -74,8 +74,8 @@ public sealed class LivePageSpecs
             await page.Locator("#nodes", new() { HasText = "sick on probation" }).WaitForAsync();
             await page.Locator("#troubles", new() { HasText = "sick is on probation: it was evicted repeatedly." }).WaitForAsync();
             await page.Locator("#troubles", new() { HasText = "own, the disk is full." }).WaitForAsync();
-            await page.Locator("#troubles", new() { HasText = "old, the disk hangs." }).WaitForAsync();
-            await page.Locator("#lacking", new() { HasText = "of old. Hosts exchange them only after" }).WaitForAsync();
+            await page.Locator("#troubles", new() { HasText = "mute, the disk hangs." }).WaitForAsync();
+            await page.Locator("#lacking", new() { HasText = "view changes of mute." }).WaitForAsync();
 
             reason = "it leaves: SIGTERM received\n";
             await page.Locator("#why", new() { HasText = "It leaves: SIGTERM received." }).WaitForAsync();

@@ -210,6 +210,22 @@ public sealed class CollectionTests
         Assert.Equal(["0"], stored.Range(0, stored.Count).Select(TextOf));
     }
 
+    [Fact(DisplayName = "A paged hash that loses all fields but one, each by its name, is a valid tree before it is stored again")]
+    public void Emptied()
+    {
+        var hash = (FieldMap)CollectionValue.Empty(KeyType.Hash);
+        for (var number = 0; number < 2000; number++)
+            hash.Put(BytesOf($"{number}"), BytesOf("value"));
+        Store(hash);
+        var stored = (FieldMap)CollectionValue.Open(_stored, _section);
+
+        for (var number = 1; number < 2000; number++)
+            stored.Remove(BytesOf($"{number}"));
+
+        stored.Verify();
+        Assert.Equal(["0"], stored.All.Select(entry => TextOf(entry.Key)));
+    }
+
     [Fact(DisplayName = "Pages keep their bytes, so that later releases can open them")]
     public void Pinned()
     {
