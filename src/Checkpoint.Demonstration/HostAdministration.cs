@@ -1,5 +1,4 @@
 using Checkpoint.Client;
-using Checkpoint.Protocol;
 
 namespace Checkpoint.Demonstration;
 
