@@ -180,7 +180,7 @@ public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 [Trait("Category", "Long")]
 public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    private const string Upgraded = "upgrade node3: (?s:.*)0.9 has imported(?s:.*)downgrade node3: (?s:.*)nothing lost";
+    private const string Upgraded = "(?s)upgrade node3: .*0.9 has imported.*downgrade node3: .*raise: .*0.9 is refused.*nothing lost";
 
     [Fact(DisplayName = "run.sh restarts restarts each host under load")]
     [Trait("Category", "Release")]
@@ -203,7 +203,7 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
         "--set checkpoint.replication.detection=20s");
 
     // The machine may be noisy, so these allow any gap that a client survives.
-    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of 0.9 one by one, and takes them back, with SQLite")]
+    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of 0.9 one by one, takes them back, and raises the protocol")]
     public Task Upgrade() => RunAsync("run.sh upgrade --gap 10000 --lease 10000", Upgraded, hostOptions: "");
 
     [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same with etcd and TLS")]

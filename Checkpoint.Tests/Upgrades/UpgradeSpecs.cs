@@ -1,36 +1,51 @@
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Redis;
 using Checkpoint.Tests.Stores;
 using Microsoft.Data.Sqlite;
+using CliExit = Checkpoint.Cli.ExitCode;
 using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 
 namespace Checkpoint.Tests.Upgrades;
 
-/// <summary>A real host of this release on a journal and a store of protocol 4.</summary>
+/// <summary>Real hosts of this release on a journal and a store of protocol 4.</summary>
 [Trait("Category", "Long")]
 public sealed class UpgradeSpecs
 {
+    private const int Oldest = HostProtocol.Oldest;
     private const int Newest = HostProtocol.Version;
 
-    [Fact(DisplayName = "The start raises the protocol, so an upgrade has nothing to do, and a newer protocol locks the host out")]
+    [Fact(DisplayName = "An upgrade needs all hosts unless it is forced, keeps the content, and locks out a release that is too old")]
     public async Task Raise()
     {
-        await using var redis = new RedisCluster(1);
+        await using var redis = new RedisCluster(2);
         var cluster = redis.Hosts;
         var port = HostCluster.FreePorts(1)[0];
         cluster.Settings.Add("checkpoint.store.level=background");
         StoreFixture.Unpack("content.db", StoreSpecs.StoreOf(cluster, 0));
         StoreFixture.Unpack("journal.db", cluster.Directory);
-
         var first = await redis.StartAsync(0, $"checkpoint.http.endpoint={port}");
-
-        await StoreFixture.AssertWholeAsync(cluster);
         using var client = await redis.ConnectAsync();
         Assert.Equal("+OK", await client.SayAsync("SET a 1"));
-        Assert.StartsWith($"the cluster already uses protocol {Newest}", await redis.RunAsync("upgrade"), StringComparison.Ordinal);
-        await AssertReportedAsync(cluster, port);
+        var second = cluster.Start(1);
+        await second.ReadyAsync();
+        await Eventually.TrueAsync("the signal", async () => (await cluster.CommandAsync(0, "status", "--expect", "2")).ExitCode == 0);
+        await AssertCanRiseAsync(cluster, port);
+        second.Term();
+        await first.LineAsync("the departure", line => line.EndsWith(" has left.", StringComparison.Ordinal));
+
+        var refused = await cluster.CommandAsync(0, "upgrade");
+        var forced = await redis.RunAsync("upgrade", "--force");
+        var repeated = await redis.RunAsync("upgrade");
+
+        Assert.Equal(CliExit.Refused, refused.ExitCode);
+        Assert.Contains("a missing host could not return with an older release: node2", refused.Error, StringComparison.Ordinal);
+        Assert.StartsWith($"raised the cluster's protocol from {Oldest} to {Newest}", forced, StringComparison.Ordinal);
+        Assert.StartsWith($"the cluster already uses protocol {Newest}", repeated, StringComparison.Ordinal);
+        await StoreFixture.AssertWholeAsync(cluster);
+        Assert.Equal(":2", await client.SayAsync("INCR a"));
 
         first.Term();
         await first.ExitCodeAsync();
@@ -40,16 +55,18 @@ public sealed class UpgradeSpecs
         Assert.Contains($"the cluster uses host protocol {Newest + 1}", tooOld.Tail(), StringComparison.Ordinal);
     }
 
-    private static async Task AssertReportedAsync(HostCluster cluster, int port)
+    private static async Task AssertCanRiseAsync(HostCluster cluster, int port)
     {
         using var http = new HttpClient { BaseAddress = new($"http://127.0.0.1:{port}") };
+        var status = await cluster.CommandAsync(0, "status");
+        Assert.Contains($"protocol {Oldest}; 'checkpoint upgrade' can raise it to {Newest}", status.Out.Split('\n'));
         var report = await http.GetStringAsync("/cluster");
-        Assert.Contains($"\"protocol\":{Newest},\"possibleProtocol\":{Newest}", report, StringComparison.Ordinal);
+        Assert.Contains($"\"protocol\":{Oldest},\"possibleProtocol\":{Newest}", report, StringComparison.Ordinal);
         HashSet<string> expected =
         [
-            $"checkpoint_cluster_protocol {Newest}",
+            $"checkpoint_cluster_protocol {Oldest}",
             $"checkpoint_cluster_protocol_possible {Newest}",
-            $"checkpoint_host_release{{host=\"{cluster.AddressOf(0)}\",version=\"{ReleaseRole.Own.Version}\"}} 1",
+            $"checkpoint_host_release{{host=\"{cluster.AddressOf(1)}\",version=\"{ReleaseRole.Own.Version}\"}} 1",
         ];
         Assert.Superset(expected, (await http.GetStringAsync("/metrics")).Split('\n').ToHashSet());
     }

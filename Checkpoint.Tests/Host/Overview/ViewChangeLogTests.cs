@@ -20,7 +20,8 @@ public sealed class ViewChangeLogTests
         Assert.Equal("b:2 was evicted: Akka's gossip could not reach it.", ReasonOf(Evicted with { GossipEviction = new(B, 2) }, []));
         Assert.Equal("b:2 left without a failover.", ReasonOf(Ended, [Failover with { Without = new("b:2", 1) }]));
         Assert.Equal("b:2 has left, because X.", ReasonOf(Ended, [], new AlarmSummary(Alarm.HostSlow, "b:2", "b:2 has left, because X")));
-        Assert.Equal("The cluster was upgraded to protocol 11.", ReasonOf(Both with { Number = 3, Previous = [A, B], Protocol = 11 }, []));
+        var raised = Both with { Number = 3, Previous = [A, B], Protocol = Both.Protocol + 1 };
+        Assert.Equal($"The cluster was upgraded to protocol {raised.Protocol}.", ReasonOf(raised, []));
     }
 
     [Fact(DisplayName = "A restarted host does not claim to know how its last run ended")]

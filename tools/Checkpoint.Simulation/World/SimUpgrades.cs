@@ -12,7 +12,7 @@ namespace Checkpoint.Simulation;
 /// </summary>
 public sealed class SimUpgrades(SimWorld world)
 {
-    /// <summary>The protocol with which the cluster is founded. The hosts use no feature of it that the newest lacks.</summary>
+    /// <summary>The protocol with which the cluster is founded.</summary>
     public const int Earlier = HostProtocol.Version - 1;
 
     private static readonly HostRelease Old = new("old", Earlier, Earlier);

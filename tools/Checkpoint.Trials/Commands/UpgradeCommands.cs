@@ -40,8 +40,9 @@ internal static class UpgradeCommands
         new(
             "upgrade",
             """
-            Upgrades three hosts of the last release one at a time, and takes them back, under C and .NET writers.
+            Upgrades three hosts of the last release one at a time under C and .NET writers, takes them back, and raises the protocol.
             One host is upgraded; hosts of both releases are drained and killed; all are upgraded; and all go back.
+            Then all are upgraded again, "checkpoint upgrade" raises the protocol, and a host of the last release must be refused.
             Relays, a mirror, libraries and command lines of each release are used with the hosts of the other one.
             Each step checks the calls' history, the Redis keys and the mirror's copy.
             The last release is built from the history, and kept in .build/revisions.

@@ -6,11 +6,32 @@ public sealed partial class UpgradeTrial
     private TrialHost _mirror = null!;
     private int _marks;
 
-    /// <summary>Both releases have the same newest protocol, so the command must leave the way back open.</summary>
-    private async Task ExpectNoRaiseAsync()
+    /// <summary>While a host runs the last release, the command must leave the way back open, whichever host is asked.</summary>
+    private async Task ExpectNoRaiseAsync(TrialHost upgraded, TrialHost old)
     {
-        foreach (var host in Hosts)
-            await ExpectAsync(host, [Tool, "upgrade"], 0, $"already uses protocol {EarlierRelease.Protocol}");
+        var outlook = $"protocol {EarlierRelease.Protocol}; it can rise to {HostProtocol.Version} after the upgrade of node2, node3";
+        await ExpectAsync(upgraded, [Tool, "status"], 0, outlook);
+        await ExpectAsync(upgraded, [Tool, "upgrade", "--force"], 1, $"still runs release {EarlierRelease.Name}");
+        await ExpectAsync(old, [Tool, "upgrade"], 0, $"already uses protocol {EarlierRelease.Protocol}");
+    }
+
+    private async Task RaiseAsync(TrialHost host)
+    {
+        var answer = $"raised the cluster's protocol from {EarlierRelease.Protocol} to {HostProtocol.Version}";
+        await ExpectAsync(host, [Tool, "upgrade"], 0, answer);
+        Report.Say(answer);
+    }
+
+    private async Task TryOldBinaryAsync(TrialHost host)
+    {
+        await LeaveAsync(host);
+        host.Command = Old(host);
+        host.Start();
+        await host.EndedAsync(Cancel).WaitAsync(Patience, Cancel);
+        if (host.ExitCode != 2 || host.LineWith($"the cluster uses host protocol {HostProtocol.Version}") is null)
+            throw new TrialException($"the host of {EarlierRelease.Name} was not refused; see {host.LogFile}");
+        Report.Say($"{EarlierRelease.Name} is refused with exit code 2");
+        await RejoinAsync(host, New(host));
     }
 
     private async Task RestoreBackupAsync(TrialHost host, string exporter, string importer)

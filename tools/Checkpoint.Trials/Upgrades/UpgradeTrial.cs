@@ -5,8 +5,8 @@ using Checkpoint.Trials.Writers;
 namespace Checkpoint.Trials.Upgrades;
 
 /// <summary>
-/// A rolling upgrade from the last release and back; its help lists the steps. Writers measure gaps, and check their own writes.
-/// Callers in C and .NET share one checkpoint, and the history of their calls in each step must be linearizable.
+/// A rolling upgrade from the last release, the way back, and the raise of the protocol; its help lists the steps. Writers measure gaps,
+/// and check their own writes. Callers in C and .NET share one checkpoint, and the history of each step must be linearizable.
 /// </summary>
 public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
 {
@@ -33,7 +33,7 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
         await StartOldClusterAsync();
         var (one, two, three) = (Hosts[0], Hosts[1], Hosts[2]);
         await RestartAsync("upgrade", one, New(one));
-        await ExpectNoRaiseAsync();
+        await ExpectNoRaiseAsync(upgraded: one, old: two);
         await UseOldProgramsAsync(one);
         await DrainAsync("drain the new", one, through: two);
 
@@ -44,10 +44,8 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
 
         await RestartAsync("upgrade", two, New(two), () => ForgetAsync(two, through: one, witness: three));
         await RestartAsync("upgrade", three, New(three));
-        await ExpectNoRaiseAsync();
+        await AwaitStatusAsync(one, $"protocol {EarlierRelease.Protocol}; 'checkpoint upgrade' can raise it to {HostProtocol.Version}");
         await UseOldProgramsAsync(two);
-        foreach (var relay in _relays)
-            await UseOldProgramsAsync(relay);
         await RestoreBackupAsync(one, exporter: Tool, importer: _previous.Tool);
         await ChangeMirrorAsync(Site.HostCommand);
 
@@ -55,6 +53,14 @@ public sealed partial class UpgradeTrial(TrialOptions options) : Trial(options)
             await RestartAsync("downgrade", host, Old(host));
         await RestoreBackupAsync(one, exporter: _previous.Tool, importer: Tool);
         await ChangeMirrorAsync(_previous.Host);
+
+        foreach (var host in Hosts)
+            await RestartAsync("upgrade again", host, New(host));
+        await ChangeMirrorAsync(Site.HostCommand);
+        await UnderLoadAsync("raise", target: null, isPlanned: true, () => RaiseAsync(two));
+        foreach (var target in _relays.Prepend(two))
+            await UseOldProgramsAsync(target);
+        await UnderLoadAsync("old binary on", three, isPlanned: true, () => TryOldBinaryAsync(three));
         await EndAsync([.. Load, .. _relayed]);
         await ExpectAsync(one, [Tool, "verify"], 0, " 0 with replicas that differ");
 
