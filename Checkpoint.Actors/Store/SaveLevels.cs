@@ -24,7 +24,7 @@ public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Leve
 
     public static SaveLevels Read(OptionsReader reader) => new(
         Enum.Parse<SaveLevel>(reader.OneOf("store.level", "memory", "background", "fsync"), ignoreCase: true),
-        [.. StrongestFirst.SelectMany(level => reader.Texts($"store.{level.ToString().ToLowerInvariant()}", PatternsMax).Select(pattern => (level, pattern)))]);
+        [.. StrongestFirst.SelectMany(level => ReadPatterns(reader, level).Select(pattern => (level, pattern)))]);
 
     /// <summary>A pattern may leave out <c>safCkpt=</c>.</summary>
     public SaveLevel Of(CheckpointName name)
@@ -36,6 +36,16 @@ public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Leve
             if (Matches(pattern, text) || (text.StartsWith(Prefix, StringComparison.Ordinal) && Matches(pattern, text.AsSpan(Prefix.Length))))
                 return level;
         return Default;
+    }
+
+    private static IReadOnlyList<string> ReadPatterns(OptionsReader reader, SaveLevel level)
+    {
+        var key = $"store.{level.ToString().ToLowerInvariant()}";
+        var patterns = reader.Texts(key, PatternsMax);
+        foreach (var pattern in patterns)
+            if (PatternMistakes.Of(pattern) is { } mistake)
+                reader.Fault(key, $"has the pattern \"{pattern}\", {mistake}");
+        return patterns;
     }
 
     private static bool Matches(string pattern, ReadOnlySpan<char> name) => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
