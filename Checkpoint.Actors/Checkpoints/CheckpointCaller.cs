@@ -82,7 +82,9 @@ internal sealed class CheckpointCaller : ReceiveActor
     /// <summary>Where no view serves yet, this host's admission says so.</summary>
     private void Send(CheckpointCommand command)
     {
-        if (CheckpointHome.Of(command.Name, _view.Hosts) is { } home && home != _node.Self)
+        var home = CheckpointHome.Of(command.Name, _view.Hosts) ?? _node.Self;
+        _questions.SentTo(command, home);
+        if (home != _node.Self)
             RemoteCaller.Post(_node, home, command);
         else
             Admit(command, Self);
@@ -128,7 +130,7 @@ internal sealed class CheckpointCaller : ReceiveActor
 
     private void OnReply(CheckpointReply reply, HostId from)
     {
-        if (!_questions.IsStale(reply, from.Address, _view.Hosts) && _questions.Answered(reply, Monotonic) is { } answer)
+        if (_questions.Accept(reply, from, _view.Hosts) && _questions.Answered(reply, Monotonic) is { } answer)
             answer.Asker.Tell(answer.Reply, Self);
         Arm();
     }

@@ -114,13 +114,33 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
         return null;
     }
 
+    /// <summary>The caller has sent a copy to that host.</summary>
+    public void SentTo(CheckpointCommand copy, HostId host)
+    {
+        if (copy is CheckpointProtocol.Unlink)
+            (_open[copy.Number].Unanswered ??= []).Add(host);
+    }
+
+    /// <summary>Notes that a host has answered a copy.</summary>
+    /// <param name="hosts">Of the view by which copies are sent.</param>
+    /// <returns>Whether the answer may be given to <see cref="Answered"/>. Otherwise it counts as lost.</returns>
+    public bool Accept(CheckpointReply reply, HostId from, IReadOnlyList<HostId> hosts)
+    {
+        var unanswered = _open.GetValueOrDefault(reply.Number)?.Unanswered;
+        unanswered?.Remove(from);
+
+        // Only this host remembers that it has refused the unlink. Another one could become the home again, and execute its copy.
+        var isUnderWay = unanswered?.Exists(host => host != from && hosts.Contains(host)) == true;
+        return !IsStale(reply, from.Address, hosts) && !(reply.Status == AisStatus.NotExist && isUnderWay);
+    }
+
     /// <summary>
     /// Is it the word of a former home, which the present one may decide otherwise? That has got a copy of the question, and the journal tells it neither of a
     /// refusal nor of an open. Such an answer counts as lost.
     /// </summary>
     /// <param name="from">The address of the host that answers.</param>
     /// <param name="hosts">Of the view by which copies are sent.</param>
-    public bool IsStale(CheckpointReply reply, string from, IEnumerable<HostId> hosts) =>
+    private bool IsStale(CheckpointReply reply, string from, IEnumerable<HostId> hosts) =>
         reply is CheckpointProtocol.Opened or CheckpointProtocol.Refused { Status: not AisStatus.TryAgain }
         && _open.TryGetValue(reply.Number, out var question) && question.CopiesOut + question.Refusals > 1
         && CheckpointHome.Of(question.Command.Name, hosts) is { } home && home.Address != from;
@@ -189,6 +209,9 @@ internal sealed class EntityQuestions<TAsker>(SessionId ownId)
         public int CopiesOut { get; set; }
 
         public int Refusals { get; set; }
+
+        /// <summary>For an unlink, the host of each copy that was sent and not answered.</summary>
+        public List<HostId>? Unanswered { get; set; }
 
         /// <summary>Its last TRY_AGAIN.</summary>
         public CheckpointReply? Refused { get; set; }

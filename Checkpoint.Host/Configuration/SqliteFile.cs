@@ -9,6 +9,9 @@ public static class SqliteFile
     private const int Locked = 6;
     private const int NotADatabase = 26;
 
+    /// <summary>Closing a file drops the process's locks on it, so no other host of this process may use a new file before that.</summary>
+    private static readonly Lock Creation = new();
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>False for a file that has content and is something else. A file that is not there, is empty or may not be read is none of this one's faults.</summary>
@@ -68,6 +71,7 @@ public static class SqliteFile
     public static void Prepare(string path, string connectionString)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        CreateIfMissing(path);
         // Not pooled: a connection left open by us would hold the file for the whole run.
         using var connection = new SqliteConnection(new SqliteConnectionStringBuilder(connectionString) { Pooling = false }.ConnectionString);
         connection.Open();
@@ -76,5 +80,21 @@ public static class SqliteFile
         var mode = (string)command.ExecuteScalar()!;
         if (mode != "wal")
             throw new IOException($"{path}: SQLite keeps its journal mode {mode}; WAL needs a local file system");
+    }
+
+    /// <summary>SQLite would let all users read the file, and so lock it. It gives its log the mode of the file.</summary>
+    private static void CreateIfMissing(string path)
+    {
+        const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead;
+        try
+        {
+            lock (Creation)
+                new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Mode })
+                    .Dispose();
+        }
+        catch (IOException) when (Path.Exists(path))
+        {
+            // An earlier run or another host has created it.
+        }
     }
 }

@@ -12,12 +12,15 @@ namespace Checkpoint.Host.Store;
 /// </summary>
 public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, IDisposable
 {
-    /// <summary>The directory for the last damaged store. The one before it has the suffix <c>.1</c>.</summary>
+    /// <summary>The directory for the last store that was damaged at a start. Earlier ones get a number as their suffix.</summary>
     public const string DamagedName = "damaged";
 
     public const UnixFileMode PrivateDirectory = StoreFile.Private | UnixFileMode.UserExecute;
 
     private const string DraftName = "new";
+
+    /// <summary>The directory for the files that a running host has last replaced. Those before them have the suffix <c>.1</c>.</summary>
+    private const string ReplacedName = "replaced";
 
     private static readonly string[] Names = [StoreFile.LogName, StoreFile.Name, StoreFile.LastCommitName];
 
@@ -35,18 +38,15 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
     /// <summary>D5: makes the journal as durable as the content that is about to be committed. If it throws, the commit fails.</summary>
     public Action BeforeCommit { get; set; } = () => { };
 
+    /// <summary>Keeps every earlier damaged store too, because its host has not read it, and it may be the last copy.</summary>
     /// <returns>Where the files are now.</returns>
     public static string MoveAside(string directory)
     {
-        var (aside, older) = (Path.Combine(directory, DamagedName), Path.Combine(directory, $"{DamagedName}.1"));
-        if (Directory.Exists(aside))
-        {
-            DeleteIfThere(older);
-            Directory.Move(aside, older);
-        }
-
-        Directory.CreateDirectory(aside, PrivateDirectory);
-        Move(directory, aside);
+        var aside = Path.Combine(directory, DamagedName);
+        var number = 1;
+        while (Path.Exists($"{aside}.{number}"))
+            number++;
+        MoveAside(directory, aside, older: $"{aside}.{number}");
         return aside;
     }
 
@@ -82,7 +82,8 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
         {
             using (_file = new StoreFile(draft))
                 _file.Commit(number, write);
-            MoveAside(directory);
+            var replaced = Path.Combine(directory, ReplacedName);
+            MoveAside(directory, replaced, older: $"{replaced}.1");
             Move(draft, directory);
             Sync(directory);
         }
@@ -96,6 +97,18 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
     }
 
     public void Dispose() => _file.Dispose();
+
+    private static void MoveAside(string directory, string aside, string older)
+    {
+        if (Directory.Exists(aside))
+        {
+            DeleteIfThere(older);
+            Directory.Move(aside, older);
+        }
+
+        Directory.CreateDirectory(aside, PrivateDirectory);
+        Move(directory, aside);
+    }
 
     private static void DeleteIfThere(string path)
     {

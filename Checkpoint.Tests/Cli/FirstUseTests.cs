@@ -14,7 +14,6 @@ public sealed class FirstUseTests
     [InlineData("delete orders", "did you mean unlink")]
     [InlineData("put a b", "--file -")]
     [InlineData("--help", "Read and change content:")]
-    [InlineData("status --takeovers --expect 3", "--expect has no effect with --takeovers")]
     [InlineData("export - --force", "--force has no effect without --replace")]
     [InlineData("import none --backup b", "--backup has no effect without --replace")]
     [InlineData("manual --timeout 1s", "--timeout has no effect")]
@@ -25,6 +24,20 @@ public sealed class FirstUseTests
         var run = await CliRun.OfAsync([.. line.Split(' '), "--socket", "/nonexistent"]);
 
         Assert.Contains(text, run.Error + run.Out, StringComparison.Ordinal);
+    }
+
+    [Theory(DisplayName = "An option is refused if the command would otherwise succeed at something else than the user has asked for")]
+    [InlineData("status --takeovers --expect 3 --socket /nonexistent", "--expect has no effect with --takeovers")]
+    [InlineData("mirror status --host 127.0.0.1:1 --data /nonexistent", "--host has no effect")]
+    [InlineData("relay 127.0.0.1:1 --socket /nonexistent --host-program /nonexistent", "--socket has no effect")]
+    [InlineData("mirror run 127.0.0.1:1 --data /nonexistent/a --host 127.0.0.1:2 --host-program /nonexistent", "--host has no effect")]
+    [InlineData("serve --certificate /nonexistent --data /proc/none --host-program /nonexistent", "--certificate has no effect")]
+    public async Task Misleading_option(string line, string text)
+    {
+        var run = await CliRun.OfAsync(line.Split(' '));
+
+        Assert.Equal(ExitCode.Usage, run.ExitCode);
+        Assert.Contains($"checkpoint: {text}", run.Error, StringComparison.Ordinal);
     }
 
     [Theory(DisplayName = "A command that is given its hosts uses the credentials, and does not warn of them")]

@@ -97,6 +97,21 @@ public sealed class JournalWarmUpTests : TestKit
         Assert.True(SqliteFile.MayBeDatabase(file));
     }
 
+    [Fact(DisplayName = "Other users can neither read nor lock a new journal")]
+    public async Task Mode_of_new_file()
+    {
+        var folder = Path.GetDirectoryName(_file)!;
+        var connectionString = $"Data Source={folder}/new.db;Pooling=False";
+
+        SqliteFile.Prepare($"{folder}/new.db", connectionString);
+        await using var writer = new SqliteConnection(connectionString);
+        await writer.OpenAsync();
+        await ExecuteAsync(writer, "CREATE TABLE names (name)");
+
+        var modes = Directory.GetFiles(folder, "new.db*").Select(File.GetUnixFileMode);
+        Assert.Equal([false, false, false], modes.Select(mode => mode.HasFlag(UnixFileMode.OtherRead)));
+    }
+
     protected override void AfterAll()
     {
         base.AfterAll();

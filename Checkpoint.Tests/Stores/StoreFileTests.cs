@@ -115,6 +115,26 @@ public sealed class StoreFileTests : IDisposable
         Assert.True(File.Exists(Path.Combine(crashed, StoreRows.DamagedName, name)));
     }
 
+    [Fact(DisplayName = "A store that was damaged at a start may be the last copy, so no later damage or replacement deletes it")]
+    public void Damaged_stores_stay()
+    {
+        string[] texts = ["the first", "the second", "the third"];
+        Directory.CreateDirectory(Store);
+        foreach (var text in texts)
+        {
+            File.WriteAllText(Path.Combine(Store, StoreFile.Name), text);
+            Open().Dispose();
+        }
+
+        using var rows = new StoreRows(Store, new StoreFile(Store));
+        for (var commit = 1; commit <= 4; commit++)
+            rows.Replace(commit, () => { });
+
+        var kept = Directory.GetDirectories(Store, $"{StoreRows.DamagedName}*").Select(folder => Path.Combine(folder, StoreFile.Name));
+        Assert.Equal(texts, kept.Select(File.ReadAllText).Order(StringComparer.Ordinal));
+        Assert.Equal(texts.Length + 2, Directory.GetDirectories(Store).Length);
+    }
+
     [Theory(DisplayName = "A name gets the strongest level of the patterns that match it, with or without its prefix")]
     [InlineData("safCkpt=orders-1", SaveLevel.Fsync)]
     [InlineData("orders-1", SaveLevel.Fsync)]

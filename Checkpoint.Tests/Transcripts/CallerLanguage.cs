@@ -44,7 +44,7 @@ internal sealed class CallerLanguage : ITranscriptLanguage
                 break;
             case [var host, "says", var status]:
                 CheckpointReply reply = status == "Ok" ? new CheckpointProtocol.Done(_sent) : new CheckpointProtocol.Refused(_sent, Enum.Parse<AisStatus>(status), line);
-                if (!_questions.IsStale(reply, host, _hosts) && _questions.Answered(reply, Now) is { } answer)
+                if (_questions.Accept(reply, new HostId(host, 1), _hosts) && _questions.Answered(reply, Now) is { } answer)
                     Tell(answer.Asker, answer.Reply);
                 break;
             default:
@@ -55,7 +55,9 @@ internal sealed class CallerLanguage : ITranscriptLanguage
     private void Send(CheckpointCommand command)
     {
         _sent = command.Number;
-        _said.Add($"{CheckpointHome.Of(Name, _hosts)!.Address} is asked");
+        var home = CheckpointHome.Of(Name, _hosts)!;
+        _questions.SentTo(command, home);
+        _said.Add($"{home.Address} is asked");
     }
 
     private void Tell(string call, CheckpointReply reply) => _said.Add($"{call}: {reply.Status}");

@@ -218,6 +218,24 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
         Assert.Equal(("mine", "mine", 2), (_machine.Read("/etc/checkpoint/node.conf"), _machine.Read("/etc/checkpoint/redis-users"), _warnings.Count));
     }
 
+    [Theory(DisplayName = "A bundle with new users or settings is refused while a change on the machine would keep them from applying")]
+    [InlineData("redis-users")]
+    [InlineData("node.conf")]
+    public async Task Changed_on_both_sides(string name)
+    {
+        await InstallAsync();
+        _machine.Put($"/etc/checkpoint/{name}", "mine");
+        await File.AppendAllTextAsync(_folder.PathOf(name), "\n");
+        await _folder.RunAsync("renew");
+        await RefusesAsync($"/etc/checkpoint/{name} was changed on this machine");
+        File.Delete($"{_machine.Root}/etc/checkpoint/{name}");
+        _machine.Units["checkpointd"] = "inactive";
+
+        await InstallAsync();
+
+        Assert.Equal(_folder.BundleOf("c").Files[name], _machine.Read($"/etc/checkpoint/{name}"));
+    }
+
     [Fact(DisplayName = "New settings restart the host only if the cluster can spare it, also after an interruption")]
     public async Task New_settings()
     {

@@ -42,6 +42,17 @@ public sealed class LineTests : IDisposable
         Assert.Equal(["log", "log.1"], _directory.GetFiles().Select(file => file.Name).Order());
     }
 
+    [Fact(DisplayName = "Other users cannot read the log file, which names checkpoints and clients")]
+    public void Mode()
+    {
+        using var log = new LogFile(Path.Combine(_directory.FullName, "log"), 1);
+
+        log.Write("first\n"u8);
+        log.Write("second\n"u8);
+
+        Assert.Equal([false, false], _directory.GetFiles().Select(file => file.UnixFileMode.HasFlag(UnixFileMode.OtherRead)));
+    }
+
     [Fact(DisplayName = "Whoever moves the log file away gets a new one after a reopen")]
     public void Reopen()
     {

@@ -15,12 +15,12 @@ internal static class UnusedOptions
         new("cluster", $"{Host} --json"),
         new("cluster/init cluster/replace cluster/add cluster/remove cluster/renew", "--timeout"),
         new("relay", "--socket --host", Instead: "use HOSTS and --listen"),
-        new("mirror/run", "--socket --host --timeout", Instead: "use HOSTS and --data"),
+        new("mirror/run", "--socket --host", Instead: "use HOSTS and --data"),
         new("mirror/status", "--host", Instead: "run it on the mirror's machine, or 'checkpoint status' for a host"),
         new("mirror/status", "--socket", With: "--data"),
         new("mirror/promote", "--yes", Without: "--force"),
         new("demo", "--kills", With: "--mirror"),
-        new("serve relay demo config certs users completion manual faults", "--timeout"),
+        new("serve relay mirror/run demo config certs users completion manual faults", "--timeout"),
         new("completion manual faults", "--json"),
         new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
         new("export", "--force", Without: "--replace"),
@@ -33,8 +33,21 @@ internal static class UnusedOptions
         new("bench", "--socket --host", With: "--contact"),
     ];
 
-    /// <returns>A warning for each.</returns>
-    public static IEnumerable<string> Of(ParseResult parsed)
+    /// <returns>A warning for each harmless one.</returns>
+    public static IEnumerable<string> Of(ParseResult parsed) =>
+        Find(parsed).Where(unused => unused.Rule.Instead is null).Select(unused => unused.Rule.TextOf(unused.Option));
+
+    /// <exception cref="CliFailure">The user has asked for something that the command would not do.</exception>
+    public static void RefuseMisleading(ParseResult parsed)
+    {
+        foreach (var (rule, option) in Find(parsed))
+            if (rule.Instead is not null)
+                throw new CliFailure(ExitCode.Usage, rule.TextOf(option), rule.Instead);
+    }
+
+    public static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is OptionResult { Implicit: false };
+
+    private static IEnumerable<(Rule Rule, string Option)> Find(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
         var name = command.Parents.FirstOrDefault() is Command group and not RootCommand ? group.Name : command.Name;
@@ -46,15 +59,13 @@ internal static class UnusedOptions
         return Rules
             .Where(rule => rule.Commands.Split(' ').Intersect([name, $"{name}/{command.Name}"]).Any())
             .Where(rule => (rule.With is null || given.Contains(rule.With)) && (rule.Without is null || !given.Contains(rule.Without)))
-            .SelectMany(rule => rule.Options.Split(' ').Where(given.Contains).Select(rule.WarningOf));
+            .SelectMany(rule => rule.Options.Split(' ').Where(given.Contains).Select(option => (rule, option)));
     }
 
-    public static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is OptionResult { Implicit: false };
-
+    /// <param name="Instead">What does that which the user means. Such an option is refused, and any other gets a warning.</param>
     private sealed record Rule(string Commands, string Options, string? With = null, string? Without = null, string? Instead = null)
     {
-        public string WarningOf(string option) =>
-            $"{option} has no effect {(Without is null ? $"with {With ?? "this command"}" : $"without {Without}")}"
-            + (Instead is null ? "" : $"; {Instead}");
+        public string TextOf(string option) =>
+            $"{option} has no effect {(Without is null ? $"with {With ?? "this command"}" : $"without {Without}")}";
     }
 }

@@ -95,6 +95,11 @@ internal sealed class HostSetup(InstallPlan plan, string tool, bool allowsMissin
         var isEdited = present is not null && Bundle.ChecksumOf(present) != plan.Previous?.Checksums.GetValueOrDefault(name);
         if (isOperators && isEdited && present != text)
         {
+            // A success would make the operator believe that the bundle's change applies, such as the removal of a user.
+            if (plan.Changes(name))
+                throw InstallPlan.Refusal(
+                    $"{path} was changed on this machine, and the bundle has a new one",
+                    "make that change in the cluster's directory and renew, or drop it; then move the file away, and install again");
             plan.Warnings.Add($"{path} was changed on this machine, so it stays. To get the bundle's, move it away and repeat this command");
             return;
         }

@@ -132,6 +132,7 @@ public sealed class CommandTree
         };
         try
         {
+            UnusedOptions.RefuseMisleading(parsed);
             var exitCode = await run(invocation, parsed, cancel);
             _terminal.Flush();
             return exitCode;

@@ -71,14 +71,18 @@ public static class ImportCommand
         await link.RequireProtocolAsync(cancel);
         var replaced = await ReplacedAsync(link, input.Plan, replaces, invocation.Terminal.Clock, cancel);
         var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(link, replaced, kept, invocation, cancel) : [];
-        var importer = new CheckpointImporter(link, replaced, kept, retentionMin, invocation.Terminal);
+        var importer = new CheckpointImporter(link, replaced, kept: null, retentionMin, invocation.Terminal);
         try
         {
             await importer.RunAsync(input.File, input.Plan, cancel);
         }
-        catch (Exception fault) when (FailureOf(fault, path, "what was made is deleted again") is { } failure)
+        catch (Exception fault)
         {
-            throw failure;
+            if (importer.Deleted.Count > 0)
+                await ReplacedBackup.PutBackAsync(link, importer.Deleted, kept!, invocation.Terminal);
+            if (FailureOf(fault, path, "what was made is deleted again") is { } failure)
+                throw failure;
+            throw;
         }
 
         if (importer.Expired > 0)

@@ -9,7 +9,7 @@ namespace Checkpoint.Cli.Export;
 /// deleted meanwhile. When one cannot be made, all that were made are deleted again.
 /// </summary>
 /// <param name="replaced">Those that exist: each is deleted as its successor is made.</param>
-/// <param name="kept">The export file that they are in.</param>
+/// <param name="kept">The export file that they are in, for a note after a failure; null if the caller puts them back.</param>
 /// <param name="retentionMin">Nanoseconds. A shorter retention is raised to it; the creation attributes stay.</param>
 public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointName> replaced, string? kept, long retentionMin, Terminal terminal)
 {
@@ -33,6 +33,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
 
     /// <summary>Sections that were left out because their expiration time has passed.</summary>
     public int Expired { get; private set; }
+
+    /// <summary>The replaced checkpoints that it has deleted so far, or has tried to.</summary>
+    public IReadOnlyCollection<CheckpointName> Deleted => _deleted;
 
     public async Task RunAsync(Stream file, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
     {
@@ -243,6 +246,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     {
         foreach (var (name, target) in _made)
         {
+            await target.Link.CloseAsync(target.Opened, CancellationToken.None); // An open handle would keep its memory in use.
             try
             {
                 // Another import may have replaced it, and then it is not ours to delete.
@@ -255,8 +259,8 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             }
         }
 
-        if (!_deleted.IsEmpty)
-            terminal.Error.WriteLine($"checkpoint: note: what --replace has deleted is in {kept}: 'checkpoint import' makes it again: {string.Join(", ", _deleted)}");
+        if (kept is not null && !_deleted.IsEmpty)
+            ReplacedBackup.NoteMissing(terminal, kept, _deleted);
     }
 
     /// <param name="Retention">Nanoseconds.</param>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Files;
+using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Export;
 
@@ -49,6 +50,34 @@ internal static class ReplacedBackup
             throw Unwritable(kept, fault);
         }
     }
+
+    /// <summary>Undoes the deletions of a failed import. A name that exists was not deleted after all, or is a program's by now.</summary>
+    public static async Task PutBackAsync(HostLink link, IReadOnlyCollection<CheckpointName> deleted, string kept, Terminal terminal)
+    {
+        var missing = deleted.ToHashSet();
+        try
+        {
+            using var backup = ImportInput.Open(terminal, kept);
+            var present = (await link.ListCurrentAsync(CancellationToken.None)).Select(row => row.Name);
+            var absent = deleted.Except(present).ToHashSet();
+            var plan = backup.Plan.Where(planned => absent.Contains(planned.Checkpoint.Name)).ToList();
+            var importer = new CheckpointImporter(link, replaced: new HashSet<CheckpointName>(), kept: null, retentionMin: 0, terminal);
+            await importer.RunAsync(backup.File, plan, CancellationToken.None);
+            missing.ExceptWith(plan.Select(planned => planned.Checkpoint.Name));
+        }
+        catch (Exception fault) when (fault is CheckpointException or CliFailure or IOException or WireFormatException)
+        {
+            terminal.Error.WriteLine($"checkpoint: note: what --replace has deleted cannot be put back: {fault.Message}");
+        }
+
+        if (missing.Count > 0)
+            NoteMissing(terminal, kept, missing);
+        else
+            terminal.Error.WriteLine($"checkpoint: note: what --replace had deleted is back, from {kept}");
+    }
+
+    public static void NoteMissing(Terminal terminal, string kept, IEnumerable<CheckpointName> names) => terminal.Error.WriteLine(
+        $"checkpoint: note: what --replace has deleted is in {kept}: 'checkpoint import' makes it again: {string.Join(", ", names)}");
 
     private static CliFailure Unwritable(string kept, Exception fault) =>
         new(ExitCode.LocalFile, $"{kept} cannot be written: {fault.Message}; nothing was changed");

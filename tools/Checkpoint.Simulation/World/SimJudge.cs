@@ -165,7 +165,7 @@ internal sealed class SimJudge(SimWorld world)
         if (by is not null && _asked.TryGetValue(by.Id, out var call))
         {
             call.Rows++;
-            if (row is not Created && (call.Rows > 1 || call.Status == AisStatus.TryAgain)) // A late copy of a refused one is decided anew by a later run (RACES.md).
+            if (row is not Created && (call.Rows > 1 || call.Status == AisStatus.TryAgain || IsNotDone(call)))
                 Fail("done", $"{row} comes from {call}, {call.Rows} times");
         }
 

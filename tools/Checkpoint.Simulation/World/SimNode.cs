@@ -146,6 +146,7 @@ internal sealed class SimNode
             return;
         }
 
+        _questions.SentTo(command, home);
         var remaining = Remaining.Of(command.Deadline, Now);
         World.Transmit(Host, home, target =>
         {
@@ -170,7 +171,7 @@ internal sealed class SimNode
 
     private void OnReply(SimHost from, CheckpointReply reply)
     {
-        if (!_questions.IsStale(reply, from.Id.Address, _view.Hosts) && _questions.Answered(reply, Now) is { } answer)
+        if (_questions.Accept(reply, from.Id, _view.Hosts) && _questions.Answered(reply, Now) is { } answer)
             answer.Asker(answer.Reply);
         Arm();
     }
