@@ -24,7 +24,7 @@ public static class TestTimes
 
     /// <summary>Starts one host inside this process.</summary>
     public static Task<CheckpointHost> StartHostAsync() =>
-        CheckpointHost.StartAsync(new CheckpointHostOptions { Hocon = Hocon, Port = LoopbackPorts.Free(1)[0] });
+        CheckpointHost.StartAsync(new CheckpointHostOptions { IsTemporary = true, Hocon = Hocon, Port = LoopbackPorts.Free(1)[0] });
 
     private static string[] SettingsOf(TimeSpan lease, TimeSpan detection) =>
     [

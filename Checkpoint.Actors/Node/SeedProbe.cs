@@ -6,11 +6,12 @@ using Checkpoint.Transport;
 namespace Checkpoint.Actors.Node;
 
 /// <summary>Probes one seed: first whether the two hosts accept each other's connections, then whether they share a journal.</summary>
-/// <param name="own">This host's hello, without the cluster id.</param>
-/// <param name="cluster">The cluster id, if known.</param>
+/// <param name="helloIn">This host's hello in a view.</param>
+/// <param name="newest">The newest view that this host knows.</param>
 /// <param name="ownAnswer">This host's own current answer.</param>
 internal sealed class SeedProbe(
-    ActorSystem system, ISeedJournal journal, HostHello own, Func<Guid> cluster, Func<SeedAnswer> ownAnswer, Action<string> warn)
+    ActorSystem system, ISeedJournal journal, Func<View?, HostHello> helloIn, Func<View?> newest, Func<SeedAnswer> ownAnswer,
+    Action<string> warn)
 {
     private const string Advice =
         "Give all hosts of a cluster the same checkpoint.journal, and the same checkpoint.secret-file or certificates of one authority (checkpoint.tls). "
@@ -40,7 +41,8 @@ internal sealed class SeedProbe(
         {
             if (before.Status == SeedStatus.Foreign)
                 await journal.WriteStartupRowAsync(stop); // A failover of the database may have lost the row.
-            if (await SeedHellos.AskAsync(system, seed, own with { Cluster = cluster(), AsksSeed = true }, stop) is { } theirs)
+            var own = helloIn(newest());
+            if (await SeedHellos.AskAsync(system, seed, own with { AsksSeed = true }, stop) is { } theirs)
                 return theirs.Sender == own.Sender ? null : Classify(theirs, await journal.ViewsAsync(stop));
             probed = Silent(AddressOf(seed));
         }
@@ -51,7 +53,8 @@ internal sealed class SeedProbe(
     /// <param name="rows">Read after the seed has answered: it may have written the first view a moment ago.</param>
     private SeedReport Classify(HostHello theirs, IReadOnlyList<View> rows)
     {
-        var mine = own with { Cluster = rows.Count == 0 ? Guid.Empty : rows[^1].Cluster };
+        // An upgrade may have followed the seed's answer, so the settings are compared as of the seed's view.
+        var mine = helloIn(rows.FirstOrDefault(row => row.Number == theirs.Seed?.View) ?? (rows.Count == 0 ? null : rows[^1]));
         var (answer, self) = (theirs.Seed, ownAnswer());
         var report = new SeedReport(theirs.Sender.Address, SeedStatus.Same)
         {

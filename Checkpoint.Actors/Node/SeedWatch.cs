@@ -24,7 +24,7 @@ public sealed class SeedWatch
     private readonly HashSet<string> _warned = [];
     private readonly ActorSystem _system;
     private readonly ISeedJournal _journal;
-    private readonly HostHello _own;
+    private readonly Func<View?, HostHello> _helloIn;
     private readonly TimeProvider _clock;
     private readonly SeedProbe _probe;
     private readonly Suspension _suspension;
@@ -33,16 +33,17 @@ public sealed class SeedWatch
     private volatile string _waits = "";
     private SeedReport? _rival;
     private bool _isGuarding;
-    private Guid _cluster;
+    private View? _firstRead;
 
     /// <param name="seeds">Without this host.</param>
-    /// <param name="own">This host's hello, without the cluster id.</param>
-    public SeedWatch(ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, HostHello own, TimeProvider clock)
+    /// <param name="helloIn">This host's hello, given the newest view that it knows.</param>
+    public SeedWatch(
+        ActorSystem system, IEnumerable<Address> seeds, ISeedJournal journal, Func<View?, HostHello> helloIn, TimeProvider clock)
     {
-        (_system, _journal, _own, _clock, _started) = (system, journal, own, clock, AisTime.Now(clock));
+        (_system, _journal, _helloIn, _clock, _started) = (system, journal, helloIn, clock, AisTime.Now(clock));
         _reports = seeds.Distinct().ToDictionary(seed => seed, seed => new SeedReport(HostIds.Of(seed), SeedStatus.Pending));
-        _suspension = new Suspension(system, own, clock);
-        _probe = new SeedProbe(system, journal, own, () => _view?.Cluster ?? _cluster, () => OwnAnswer(sharesJournal: true), Warn);
+        _suspension = new Suspension(system, helloIn(null), clock);
+        _probe = new SeedProbe(system, journal, helloIn, () => _view ?? _firstRead, () => OwnAnswer(sharesJournal: true), Warn);
     }
 
     /// <summary>What this host answers for <see cref="HostHello.ContentBytes"/>.</summary>
@@ -79,8 +80,8 @@ public sealed class SeedWatch
     public async Task AnswerAsync(IPEndPoint? http, DnsEndPoint? redis, CancellationToken stop)
     {
         var rows = await _journal.ViewsAsync(stop);
-        _cluster = rows.Count == 0 ? Guid.Empty : rows[^1].Cluster;
-        var answer = _own with { IsAnswer = true, Cluster = _cluster, HttpEndpoint = http, RedisEndpoint = redis };
+        _firstRead = rows.Count == 0 ? null : rows[^1];
+        var answer = _helloIn(_firstRead) with { IsAnswer = true, HttpEndpoint = http, RedisEndpoint = redis };
         _system.ActorOf(Props.Create(() => new HelloActor(answer, this)), SeedHellos.Name);
         _hasStartupRow.SetResult();
     }
@@ -97,6 +98,8 @@ public sealed class SeedWatch
             Decide();
         }
     }
+
+    internal HostHello HelloIn(View view) => _helloIn(view);
 
     internal void OnView(View view) => _view = view;
 

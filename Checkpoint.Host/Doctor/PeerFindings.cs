@@ -104,7 +104,7 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
             var newest = views is [.., var last] ? last : null;
             if (await new JoinChecks(system, configuration, newest, clock).FindOlderClusterAsync(late.Token) is { } older)
                 return [new(older, JoinChecks.OlderClusterAdvice)];
-            own = question with { Cluster = newest?.Cluster ?? Guid.Empty };
+            own = HostHellos.Own(system, configuration, newest);
         }
         catch (NewerProtocolException e)
         {

@@ -9,11 +9,11 @@ namespace Checkpoint.Host.Lifecycle;
 /// <summary>What a host says to others before it joins anybody.</summary>
 internal static class HostHellos
 {
-    /// <summary>Without the cluster's identity.</summary>
-    public static HostHello Own(ActorSystem system, HostConfiguration configuration) => new(
+    /// <param name="view">The journal's newest view; null if it has none, or has not been read.</param>
+    public static HostHello Own(ActorSystem system, HostConfiguration configuration, View? view = null) => new(
         IsAnswer: false,
         HostIds.Of(Cluster.Get(system).SelfUniqueAddress),
         configuration.Options.NodeName,
-        Guid.Empty,
-        configuration.Node.ComparedLimits());
+        view?.Cluster ?? Guid.Empty,
+        configuration.Node.ComparedLimits(view));
 }

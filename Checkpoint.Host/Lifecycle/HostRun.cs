@@ -66,8 +66,8 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var address = $"{self.Address.Host}:{self.Address.Port}";
 
         var journal = new SeedJournal(system, address, configuration.Node.Agent.JournalTimeout, clock);
-        var seeds = new SeedWatch(
-            system, configuration.Seeds.Where(seed => !seed.Equals(self.Address)), journal, HostHellos.Own(system, configuration), clock)
+        var otherSeeds = configuration.Seeds.Where(seed => !seed.Equals(self.Address));
+        var seeds = new SeedWatch(system, otherSeeds, journal, view => HostHellos.Own(system, configuration, view), clock)
         {
             ContentBytes = () => state.Node?.Services.Machine?.ContentBytes ?? 0,
         };

@@ -24,6 +24,14 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
     /// <summary>The hosts of the newest view that are known to have stopped, even if their addresses cannot be asked.</summary>
     public IReadOnlyList<HostId> Predecessors { get; private set; } = [];
 
+    /// <summary>
+    /// The host is a cluster of its own, with the journal in its locked directory. A copy of that directory has a journal of its own, so
+    /// the store's last host was an earlier run of this one, whatever its name and address were.
+    /// </summary>
+    private bool IsSelfContained => configuration.Seeds.Count == 1
+        && configuration.Options.Journal is { IsSqlite: true, File: var file }
+        && Path.GetDirectoryName(file) == Path.TrimEndingDirectorySeparator(configuration.Options.DataDirectory);
+
     /// <param name="newest">The journal's newest view.</param>
     /// <returns>Null if the configuration asks for none.</returns>
     /// <exception cref="StartFailedException">The host cannot start with it.</exception>
@@ -67,11 +75,14 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
         var (node, began) = (configuration.Options.NodeName, clock.GetTimestamp());
         var memory = new ContentMemory { PartsMax = configuration.Node.Pool.Count };
         _opened = StoreDirectory.Open(_path, node, memory, line => log.Warning("{0}", line));
+        if (configuration.Node.Machine.Levels.IsStoreUnusedIn(newest))
+            _opened = LeaveUnused(_opened, newest!, memory);
         var found = _opened.Contents!.Metadata;
 
         // Only one process has an address, so there a store of another name is the original and not a copy.
         var required = StoreRules.Required(found, newest);
-        var metadata = required?.Host.Address == self.Address ? found with { Node = node } : found;
+        var isOnlyHost = IsSelfContained && newest?.Hosts is [var only] && only == required?.Host;
+        var metadata = isOnlyHost || required?.Host.Address == self.Address ? found with { Node = node } : found;
         if (StoreRules.Refusal(_opened.Contents, newest) is { } refusal)
             throw Refuse($"does not belong to this journal: {refusal}. Check that checkpoint.journal names the right one, and that its disk "
                 + "is mounted. Only if it is lost for good, see \"Start a new cluster from the stores\" in DURABILITY.md");
@@ -93,6 +104,8 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
             _opened = _opened.With(metadata);
         if (Path.Combine(_path, StoppedName) is var marker && File.Exists(marker) && File.ReadAllText(marker) == required?.Host.ToString())
             Predecessors = [required.Host];
+        if (isOnlyHost)
+            Predecessors = newest!.Hosts;
         if (configuration.Options.HostsMoveTogether && newest?.Hosts.Any(host => host.Address == self.Address) == false)
             Predecessors = [.. newest.Hosts.Where(host => !configuration.Seeds.Any(seed => HostIds.Of(seed) == host.Address))];
 
@@ -106,6 +119,25 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
             checkpoints.Sum(checkpoint => (long)checkpoint.Table.Count),
             clock.GetElapsedTime(began).TotalSeconds);
         return new(_path, _opened.Store, _opened.Contents, memory);
+    }
+
+    /// <summary>A cluster of 0.9 may have ignored a store of an earlier time. The upgrade must neither restore nor erase that.</summary>
+    /// <returns>An empty store, or one that is ahead of the journal and so stops the start.</returns>
+    private StoreDirectory LeaveUnused(StoreDirectory opened, View newest, ContentMemory memory)
+    {
+        log.Warning("Content is only in memory, as with 0.9, until 'checkpoint upgrade' turns the stores on.");
+        var (found, cluster) = (opened.Contents!.Metadata, opened.Contents.Cluster);
+        if (found.WrittenInView == 0 || (cluster == newest.Cluster && found.WrittenInView > newest.Number))
+            return opened;
+
+        opened.Contents.Release();
+        opened.Dispose();
+        _opened = null;
+        var aside = Directory.CreateDirectory(Path.Combine(_path, $"unused-{found.Id:N}-{found.WrittenInView}")).FullName;
+        foreach (var file in Directory.GetFiles(_path))
+            File.Move(file, Path.Combine(aside, Path.GetFileName(file)));
+        log.Warning("A store that this cluster has not used is moved to {0}. 'checkpoint export --store' reads it.", aside);
+        return StoreDirectory.Open(_path, configuration.Options.NodeName, memory, line => log.Warning("{0}", line));
     }
 
     private StartFailedException Refuse(string why)

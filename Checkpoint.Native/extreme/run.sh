@@ -56,6 +56,7 @@ for i in 0 1 2; do
   node=$run/node$((i + 1))
   mkdir -p "$node"
   "$program" --config hocon/node1.conf --set "checkpoint.node-name=node$((i + 1))" --set "checkpoint.data-directory=$node" \
+    --set checkpoint.store.level=memory \
     --set "checkpoint.journal.file=$run/journal.db" --set "checkpoint.replication.memory-max=$((memory_max >> 20)) MiB" \
     --set "akka.remote.checkpoint-tcp.port=${ports[i]}" --set "akka.cluster.seed-nodes=[${seeds#,}]" >"$node.log" 2>&1 </dev/null &
   hosts+=("$!")

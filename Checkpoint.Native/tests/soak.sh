@@ -18,7 +18,7 @@ dotnet build Checkpoint.Host -c Release --artifacts-path "$build" -v quiet -nolo
 # A port that is free now.
 port=$((20000 + RANDOM % 10000))
 while (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do port=$((port + 1)); done
-"$build/bin/Checkpoint.Host/release/checkpointd" --config hocon/node1.conf \
+"$build/bin/Checkpoint.Host/release/checkpointd" --config hocon/node1.conf --set checkpoint.store.level=memory \
   --set "checkpoint.data-directory=$run" --set "checkpoint.journal.file=$run/journal.db" --set checkpoint.faults.enabled=on \
   --set "akka.remote.checkpoint-tcp.port=$port" --set "akka.cluster.seed-nodes=[\"akka.tcp://checkpoint@127.0.0.1:$port\"]" \
   >"$run/host.log" 2>&1 </dev/null &

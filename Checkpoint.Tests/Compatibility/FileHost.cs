@@ -34,6 +34,7 @@ internal sealed class FileHost : IAsyncDisposable
             $"checkpoint.journal.file={directory}/journal.db",
             $"checkpoint.secret-file={directory}/secret",
             .. TestTimes.Settings,
+            Processes.HostCluster.InMemory,
             $"akka.remote.checkpoint-tcp.port={seeds[node - 1]}",
             $"akka.cluster.seed-nodes=[{string.Join(", ", seeds.Select(port => $"\"akka.tcp://checkpoint@127.0.0.1:{port}\""))}]",
         ];

@@ -29,7 +29,7 @@ public sealed class ApplicationSettingsSpecs
     [Fact(DisplayName = "A host with Port = 0 has its port from the start, long before it listens")]
     public async Task Own_port()
     {
-        await using var host = CheckpointHost.Begin(new() { Hocon = TestTimes.Hocon }, log: null);
+        await using var host = CheckpointHost.Begin(new() { IsTemporary = true, Hocon = TestTimes.Hocon }, log: null);
         using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
         // Linux applies this rule when it chooses a port. Socket.Bind would set SO_REUSEADDR first.

@@ -81,7 +81,8 @@ public sealed class CheckpointHostTests : IDisposable
         taken.Listen();
         var port = ((IPEndPoint)taken.LocalEndPoint!).Port;
 
-        var fault = await Assert.ThrowsAsync<CheckpointHostException>(() => CheckpointHost.StartAsync(new() { Hocon = $"{key} = {port}" }).WaitAsync(Patience));
+        var options = new CheckpointHostOptions { IsTemporary = true, Hocon = $"{key} = {port}" };
+        var fault = await Assert.ThrowsAsync<CheckpointHostException>(() => CheckpointHost.StartAsync(options).WaitAsync(Patience));
         Assert.Contains(string.Format(CultureInfo.InvariantCulture, message, port), fault.Message, StringComparison.Ordinal);
 
         var host = await CheckpointHost.StartAsync();

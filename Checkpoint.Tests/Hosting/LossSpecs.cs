@@ -197,6 +197,7 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
                     checkpoint {
                       journal { {{journal}} }
                       secret-file = "{{TestSecret.File}}"
+                      store.level = memory
                       http.endpoint = {{(number == 0 ? _ports[2] : 0)}}
                     }
                     {{TestTimes.Hocon}}

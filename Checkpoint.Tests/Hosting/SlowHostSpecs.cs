@@ -77,6 +77,7 @@ public sealed class SlowHostSpecs : IDisposable
             {string.Join('\n', TestTimes.ShortSettings(lease: TimeSpan.FromSeconds(2), detection: TimeSpan.FromSeconds(2)))}
             checkpoint.journal.file = "{_directory}/journal.db"
             checkpoint.secret-file = "{TestSecret.File}"
+            checkpoint.store.level = memory
             checkpoint.faults.enabled = on
             checkpoint.replication.probation = 5s
             """,

@@ -34,7 +34,7 @@ public sealed class CheckpointHost : IAsyncDisposable
     private readonly HostConfiguration _configuration;
     private readonly Func<HostConfiguration> _load;
     private readonly ApplicationLog _log;
-    private readonly string? _temporary;
+    private readonly HostDirectory _directory;
     private readonly ReservedPort? _port;
     private readonly Task _running;
     private volatile HostLife? _life;
@@ -44,12 +44,11 @@ public sealed class CheckpointHost : IAsyncDisposable
     {
         _port = options.Port == 0 ? new ReservedPort(options.Hostname) : null;
         options = options.WithPort(_port?.Number ?? options.Port);
-        _temporary = options.DataDirectory.Length == 0 ? Directory.CreateTempSubdirectory("checkpoint-").FullName : null;
-        var directory = _temporary ?? Path.GetFullPath(options.DataDirectory);
+        _directory = new HostDirectory(options);
         try
         {
             Address = string.Create(CultureInfo.InvariantCulture, $"{options.Hostname}:{options.Port}");
-            _load = () => HostText.Read(options, directory);
+            _load = () => HostText.Read(options, _directory);
             _configuration = _load();
         }
         catch (ConfigurationFaultsException e)
@@ -59,6 +58,9 @@ public sealed class CheckpointHost : IAsyncDisposable
         }
 
         _log = new ApplicationLog(loggers, options.NodeName);
+        if (_directory.OthersOfNewDefault is [_, ..] others)
+            _log.Write(new Warning(null, typeof(CheckpointHost), $"This host starts empty, in {_configuration.Options.DataDirectory}. "
+                + $"If the application was moved or its NodeName changed, set DataDirectory to its old one: {string.Join(", ", others)}"));
         _running = Task.Run(RunAsync);
     }
 
@@ -72,6 +74,7 @@ public sealed class CheckpointHost : IAsyncDisposable
     public CheckpointClientOptions ClientOptions => new() { Transport = ClientTransport.Socket, SocketPath = SocketPath };
 
     /// <summary>Starts a host and waits until it is ready: it has joined, and holds every checkpoint.</summary>
+    /// <param name="options">Null: a temporary host, for trials and tests.</param>
     /// <param name="log">Where its log goes; by default nowhere.</param>
     /// <exception cref="CheckpointHostException">It cannot start: a wrong configuration, a port in use, or nobody lets it in within <c>checkpoint.startup-timeout</c> (60 s).</exception>
     /// <exception cref="PlatformNotSupportedException">This is not Linux.</exception>
@@ -86,7 +89,7 @@ public sealed class CheckpointHost : IAsyncDisposable
     {
         if (!OperatingSystem.IsLinux())
             throw new PlatformNotSupportedException("a host of the Checkpoint Service needs Linux; a client does not");
-        return new CheckpointHost(options ?? new CheckpointHostOptions(), log ?? NullLoggerFactory.Instance);
+        return new CheckpointHost(options ?? new() { IsTemporary = true }, log ?? NullLoggerFactory.Instance);
     }
 
     /// <summary>Ends the host if it does not become ready.</summary>
@@ -135,7 +138,7 @@ public sealed class CheckpointHost : IAsyncDisposable
         {
             var began = Stopwatch.GetTimestamp();
             var why = await LiveAsync().ConfigureAwait(false);
-            if (_orders.IsLeaving || _ready.TrySetException(new CheckpointHostException(why)))
+            if (_orders.IsLeaving || _ready.TrySetException(new CheckpointHostException(why + _directory.Advice)))
                 break; // One that has never been ready is not tried again: the application is told, and decides.
             if (Stopwatch.GetElapsedTime(began) > PauseMax)
                 pause = PauseMin;
@@ -190,7 +193,6 @@ public sealed class CheckpointHost : IAsyncDisposable
     private void FreeResources()
     {
         _port?.Dispose();
-        if (Directory.Exists(_temporary))
-            Directory.Delete(_temporary, recursive: true);
+        _directory.Dispose();
     }
 }

@@ -18,9 +18,19 @@ public sealed class CheckpointHostOptions
     /// <value>Empty: nobody but itself.</value>
     public IList<string> Seeds { get; set; } = [];
 
-    /// <summary>Where the host keeps its socket, its journal and its secret. One host each; hosts of one machine that form a cluster share journal and secret by <see cref="Hocon"/>.</summary>
-    /// <value>Empty: a temporary directory that goes with the host.</value>
+    /// <summary>
+    /// Where the host keeps its store, its socket, its journal and its secret. One host each; hosts of one machine that form a cluster
+    /// share journal and secret by <see cref="Hocon"/>.
+    /// </summary>
+    /// <value>
+    /// Empty: a directory below <c>~/.local/state/checkpoint</c> that belongs to this application's path and <see cref="NodeName"/>.
+    /// </value>
     public string DataDirectory { get; set; } = "";
+
+    /// <summary>
+    /// For tests: the content is only in memory, and a temporary directory that goes with the host replaces <see cref="DataDirectory"/>.
+    /// </summary>
+    public bool IsTemporary { get; set; }
 
     /// <summary>
     /// Whatever else a host's file may say, and stronger than the other options: <c>checkpoint { journal { kind = postgresql, ... }, tls { ... } }</c>.

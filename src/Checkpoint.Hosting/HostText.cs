@@ -20,19 +20,21 @@ internal static class HostText
         }
         """);
 
-    /// <param name="directory">An absolute path.</param>
     /// <exception cref="ConfigurationFaultsException">Names every fault.</exception>
-    public static HostConfiguration Read(CheckpointHostOptions options, string directory)
+    public static HostConfiguration Read(CheckpointHostOptions options, HostDirectory directory)
     {
         List<string> faults = [];
         var told = new HoconFiles(faults).Parse(options.Hocon, nameof(options.Hocon));
-        var hasTls = new OptionsReader(told.WithFallback(CheckpointReference.Defaults()), faults).Switch("tls.enabled");
+        var reader = new OptionsReader(told.WithFallback(CheckpointReference.Defaults()), faults);
+        var hasTls = reader.Switch("tls.enabled");
+        var toldDirectory = reader.Text("data-directory");
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults);
         var isSqlite = told.GetString("checkpoint.journal.kind", "sqlite") is not ("postgresql" or "etcd" or "kubernetes");
         if (isSqlite && !told.HasPath("checkpoint.journal.file") && SeedsFault(options, told) is { } alone)
             throw new ConfigurationFaultsException([$"{alone}: give all hosts the same checkpoint.journal.file and checkpoint.secret-file in Hocon, or a PostgreSQL journal and TLS"]);
-        var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, directory, hasTls, isSqlite)));
+        var (path, socket) = directory.Choose(toldDirectory);
+        var own = told.WithFallback(ConfigurationFactory.ParseString(TextOf(options, path, socket, hasTls, isSqlite)));
         var configuration = HostConfiguration.From(own, ProcessLimits.Measure());
         return configuration with
         {
@@ -47,12 +49,12 @@ internal static class HostText
         var port = told.GetString("akka.remote.checkpoint-tcp.port", null) ?? options.Port.ToString(CultureInfo.InvariantCulture);
         if (options.Seeds.Count > 0 && !options.Seeds.Any(seed => seed.EndsWith($":{port}", StringComparison.Ordinal)))
             return $"Seeds does not name this host's port {port} (is Port set?), and it has a journal of its own";
-        return options.DataDirectory.Length == 0 && options.Seeds.Distinct().Count() > 1
-            ? "Seeds names other hosts, which cannot share a journal in this host's temporary directory"
+        return (options.IsTemporary || options.DataDirectory.Length == 0) && options.Seeds.Distinct().Count() > 1
+            ? "Seeds names other hosts, which cannot share a journal in this host's private directory"
             : null;
     }
 
-    private static string TextOf(CheckpointHostOptions options, string directory, bool hasTls, bool isSqlite)
+    private static string TextOf(CheckpointHostOptions options, string directory, string socket, bool hasTls, bool isSqlite)
     {
         // With TLS the certificates prove membership. A secret that is there already stays in use: other hosts and clients may have a copy.
         var secret = Path.Combine(directory, "secret");
@@ -63,6 +65,8 @@ internal static class HostText
             checkpoint {
               node-name = {{HoconText.Quoted(options.NodeName)}}
               data-directory = {{HoconText.Quoted(directory)}}
+              gateway.socket = {{HoconText.Quoted(socket)}}
+              store.level = {{HoconText.Quoted(options.IsTemporary ? "memory" : "")}}
               secret-file = {{HoconText.Quoted(hasTls && !File.Exists(secret) ? "" : secret)}}
               journal.file = {{HoconText.Quoted(isSqlite ? Path.Combine(directory, "journal.db") : "")}}
             }

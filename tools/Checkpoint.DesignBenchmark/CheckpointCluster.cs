@@ -19,6 +19,7 @@ internal sealed class CheckpointCluster : IAsyncDisposable
             akka.remote.checkpoint-tcp.hostname = "127.0.0.1"
             checkpoint.journal.file = "{_directory}/journal/journal.db"
             checkpoint.gateway.endpoint = 0
+            checkpoint.store.level = memory
             # A busy machine must not change the membership.
             checkpoint.replication.lease = 20s
             checkpoint.replication.detection = 20s

@@ -80,6 +80,7 @@ checkpoint {
   data-directory = "/var/lib/checkpoint"
   gateway.socket = "/run/checkpoint/checkpoint.sock"
   insecure-network = on
+  store.level = memory
   journal { kind = postgresql, connection-string = "Host=10.78.0.1;Database=checkpoint;Username=checkpoint;Timeout=5;Command Timeout=10" }
 }
 akka {

@@ -63,7 +63,8 @@ public sealed partial class HostMachine
         };
     }
 
-    private bool IsComplete(StoreMetadata? store) => store is null || store.CompleteInView >= _keeper.Number;
+    private bool IsComplete(StoreMetadata? store) =>
+        store is null || _keeper.Current is { RequiredStores.IsEmpty: true } || store.CompleteInView >= _keeper.Number;
 
     /// <summary>Only the primary knows that of another host. If just one host has the content, it is the primary.</summary>
     private bool HasQuarantined(HostId host) =>

@@ -24,7 +24,7 @@ public sealed partial class HostMachine
     private bool IsOutsider => _keeper is { Current: null, Latest: { } view } && _loaded.Metadata is { WrittenInView: 0 }
         && !view.Hosts.Any(host => host.Address == _context.Self.Address);
 
-    private SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver
+    private SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver && !_context.IsStoreUnused
         ? new(
             saver.Size.Checkpoints,
             saver.Size.Bytes,
@@ -64,7 +64,7 @@ public sealed partial class HostMachine
         if (_replicas.OfOtherLevel.FirstOrDefault(replica => !replica.State.Unlinked)?.State is not { } state)
             return null;
         var level = state.Level.ToString().ToLowerInvariant();
-        var configured = _context.Options.Levels.Of(state.Name).ToString().ToLowerInvariant();
+        var configured = _context.Levels.Of(state.Name).ToString().ToLowerInvariant();
         var others = _replicas.OfOtherLevel.Count > 1 ? $"; {_replicas.OfOtherLevel.Count} checkpoints differ in all" : "";
         return new(
             Alarm.LevelDiffers,
@@ -73,6 +73,12 @@ public sealed partial class HostMachine
                 + "stop the checkpoint's programs, and run 'checkpoint export FILE NAME' and 'checkpoint import FILE --replace'",
             []);
     }
+
+    /// <summary>The view that turns the stores on must list them all. But a host of 0.9 would wait for an unused one to fill.</summary>
+    private StoreMetadata? StoreToTell(HostId host) =>
+        !_context.IsStoreUnused || _keeper.Releases.GetValueOrDefault(host)?.Speaks(ProtocolFor.DefaultStores) == true
+            ? _loaded.Metadata
+            : null;
 
     private bool IsOwn(RequiredStore store) => store.StoreId == _loaded.Metadata?.Id;
 
@@ -116,7 +122,8 @@ public sealed partial class HostMachine
 
     private void OnStoreStarted(Saver saver)
     {
-        saver.OnStarted();
+        if (!_context.IsStoreUnused)
+            saver.OnStarted();
         if (StoreMissing() is { } alarm)
             _context.Log(MachineOutput.LogLevel.Warning, $"{alarm.What}: {alarm.Advice}");
         else

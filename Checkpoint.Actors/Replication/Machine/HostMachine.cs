@@ -109,7 +109,7 @@ public sealed partial class HostMachine
         _stuck = new StuckCommits(_context, _keeper, _replicas, _barriers, _delays);
         _verdicts = new SlowVerdicts(_context, _keeper, _heartbeats, _delays, host => ReportOf(host).Readiness);
         _leave = new SlowLeave(_context, _keeper, LastReplicasHere);
-        _probation = new Probation(_context, _keeper, _heartbeats, () => _saver?.TestWrite() ?? true);
+        _probation = new Probation(_context, _keeper, _heartbeats, () => _context.IsStoreUnused || (_saver?.TestWrite() ?? true));
         _probationPeers = new ProbationPeers(_context, _keeper, _heartbeats, _recovery, _delays);
         _credentials = new CredentialAlarms(_context);
         _alarmLog = new AlarmLog(
@@ -503,7 +503,7 @@ public sealed partial class HostMachine
             _quota.ReceivedFrom(host))
         {
             LacksShard = !_hasShard,
-            Store = _loaded.Metadata,
+            Store = StoreToTell(host),
             IsStoreFailing = _saver?.Failure is not null,
         });
     }

@@ -37,6 +37,8 @@ internal sealed class ProtocolUpgrade(
             Answer(AisStatus.Ok, null);
         else if (!MayBeApplied && keeper.Up.FirstOrDefault(IsTooOld) is { } old)
             Answer(AisStatus.BadOperation, $"the host at {old.Address} still runs release {keeper.Releases[old].Version}");
+        else if (!MayBeApplied && recovery.IsAllStarted() && keeper.RequiredStores.FindMix(keeper.Current!) is { } mix)
+            Answer(AisStatus.NotSupported, $"{mix}. Give all hosts the same checkpoint.store.level, restart them in turn, and try again");
         else if (context.Now >= deadline)
             End(journal.IsAway ? "the journal is unavailable" : "a host is joining, leaving or silent, or a store is missing");
         else if (proposer.IsContent && !journal.IsAway && recovery.IsAllStarted() && !recovery.IsRecovering)
@@ -56,7 +58,7 @@ internal sealed class ProtocolUpgrade(
     private void Propose(View row)
     {
         _proposed = row.Number;
-        journal.Append(row);
+        journal.Append(keeper.WithStores(row));
     }
 
     private void Answer(AisStatus status, string? reason)

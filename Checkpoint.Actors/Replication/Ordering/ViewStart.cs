@@ -15,6 +15,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 {
     private readonly Dictionary<HostId, HostMessage.Logs> _logs = [];
     private readonly Takeover _takeover = new(context, keeper, heartbeats);
+    private readonly LevelRaise _raise = new(context, replicas);
 
     /// <summary>The START as each other host gets it; null until this host, as the first of the view, has made it.</summary>
     private Dictionary<HostId, HostMessage.Start>? _starts;
@@ -43,6 +44,8 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         ? !IsRecovering && (replicas.IsFullForAll() || !replicas.All.Any(replica => replica is { IsSaved: true, IsFull: false }))
         : _wasWhole;
 
+    private bool HasStore => loaded.Metadata is not null && !context.IsStoreUnused;
+
     /// <summary>Told after START has been carried out here.</summary>
     public Action<HostMessage.Start> Started { get; set; } = _ => { };
 
@@ -67,12 +70,13 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     {
         _takeover.OnAdopted(view);
         WasFullForAll = IsFullForAll;
-        _wasWhole = loaded.Metadata is not null && IsWhole;
+        _wasWhole = HasStore && IsWhole;
         IsStarted = false;
         _logs.Clear();
         (_starts, replicas.Serving) = (null, null);
         fills.OnAdopted();
-        var wantsInventory = loaded.Metadata is not null && !_wasWhole;
+        _raise.OnAdopted(view);
+        var wantsInventory = HasStore && !_wasWhole;
         _question = new(view.Number, wantsInventory || view.Hosts.Length > IdleItem.HostsMax ? IdleForm.Summaries : IdleForm.Digest) { WantsInventory = wantsInventory };
         _askAt = _tellAt = _answered.Until = long.MinValue;
     }
@@ -144,7 +148,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         if (_question.WantsInventory)
             start = RestorePlan.Add(start, view, _logs, context.Wall);
         if (context.Options.HoldsJournal)
-            start = JournalPlan.Add(start, view, _logs, loaded.Metadata is null ? SaveLevel.Memory : SaveLevel.Background, context.Wall);
+            start = JournalPlan.Add(start, view, _logs, HasStore ? SaveLevel.Background : SaveLevel.Memory, context.Wall);
         _logs.Clear();
         _starts = [];
         for (var index = 1; index < view.Hosts.Length; index++)
@@ -249,7 +253,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
                 idle.Add(new IdleLog(replica.Id, replica.Mark));
             else if (replica.IsFull)
                 summaries.Add(new LogSummary(
-                    replica.State,
+                    _raise.StateOf(replica),
                     true,
                     replica.Log.End,
                     replica.Mark,
@@ -285,6 +289,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             CarryOut(view, item);
 
         IsStarted = true;
+        _raise.OnStarted(view);
         keeper.EvictedLeases.OnStarted(view);
         WasFullForAll = replicas.IsFullForAll();
         items.RemoveAll(item => item.State.Incarnation == JournalCheckpoint.Id);
@@ -308,7 +313,10 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             replicas.Empty(replica); // Partial fills are thrown away at each change of view, and so is a copy without content when another has it.
         }
 
+        var wasSaved = replica.IsSaved;
         replica.State = replicas.Shared(item.State);
+        if (replica.IsSaved && !wasSaved)
+            replicas.OnLevelRaised(replica);
         if (isFull && item.LogEnd == RestorePlan.FirstSequence(view))
             replicas.Restore(replica, item.State.RestoredAt == 0 ? null : loaded.Take(replica.Id), item.LogEnd);
         replica.OrdererHost = item.Orderer;

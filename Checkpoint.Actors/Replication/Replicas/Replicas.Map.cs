@@ -20,6 +20,15 @@ internal sealed partial class Replicas
         saver.OnChanged(replica);
     }
 
+    /// <summary>A replica of the level memory is saved from now on. Its first write batch has all its parts.</summary>
+    public void OnLevelRaised(Replica replica)
+    {
+        _mapDueAt.Remove(replica); // The map would take changes that the store needs.
+        OfOtherLevel.Remove(replica);
+        CheckLevel(replica);
+        Saver?.OnChanged(replica);
+    }
+
     /// <summary>Called at each heartbeat. A table in the middle of an update is passed on once that update is applied.</summary>
     public void TellMap()
     {
@@ -29,6 +38,12 @@ internal sealed partial class Replicas
     }
 
     private IReplicaSaver? SaverOf(Replica replica) => replica.IsSaved ? Saver : null;
+
+    private void CheckLevel(Replica replica)
+    {
+        if (!replica.IsJournal && replica.State.Level != context.Levels.Of(replica.Name))
+            OfOtherLevel.Add(replica);
+    }
 
     /// <summary>Between two updates.</summary>
     private void NoteForMap(Replica replica)

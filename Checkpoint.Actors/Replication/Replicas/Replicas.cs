@@ -125,8 +125,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         _idleLacking++;
         FsyncCount += state.Level == SaveLevel.Fsync ? 1 : 0;
         RaisedLimits.Update(state);
-        if (!replica.IsJournal && state.Level != context.Options.Levels.Of(state.Name))
-            OfOtherLevel.Add(replica);
+        CheckLevel(replica);
         return replica;
     }
 

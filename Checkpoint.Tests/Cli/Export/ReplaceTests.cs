@@ -68,7 +68,8 @@ public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
         var path = Path.Combine(Folder, "nightly");
         foreach (var state in (string[])["valuable", "initial"])
         {
-            await using var restarted = await CheckpointHost.StartAsync(new() { DataDirectory = Path.Combine(Folder, "host") });
+            await using var restarted = await CheckpointHost.StartAsync(
+                new() { DataDirectory = Path.Combine(Folder, "host"), Hocon = Processes.HostCluster.InMemory });
             string[][] commands = [["put", "safCkpt=state", "slot", "--text", state], ["export", path, "--replace"], ["export", path, "--replace"]];
             foreach (var command in commands)
                 Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync([.. command, "--timeout", "30s", "--socket", restarted.SocketPath])).ExitCode);

@@ -171,6 +171,7 @@ public sealed class TestCluster : IAsyncDisposable
         # Clients share the process as well. One that is killed is missed after this time.
         checkpoint.sessions.silence-max = 8s
         checkpoint.data-directory = "unused"
+        checkpoint.store.level = memory
         """))
         .WithFallback(_journal.Config)
         .WithFallback(CheckpointReference.Cluster())

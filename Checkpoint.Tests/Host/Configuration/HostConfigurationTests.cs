@@ -30,6 +30,7 @@ public sealed class HostConfigurationTests
     [Theory(DisplayName = "D5: with stores a view waits for the disk, and an entity's row only if a name can have the level fsync")]
     [InlineData("checkpoint.store.level = memory", false, false)]
     [InlineData("checkpoint.store.level = background", true, false)]
+    [InlineData("checkpoint.node-name = unset", true, false)]
     [InlineData("checkpoint.store.fsync = [orders]", true, true)]
     public void Journal_syncs(string setting, bool views, bool entities)
     {

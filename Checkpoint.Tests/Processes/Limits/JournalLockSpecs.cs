@@ -29,7 +29,8 @@ public sealed class JournalLockSpecs
         var journal = Path.Combine(directory, "journal.db");
         var locks = LocksOn(journal, Environment.ProcessId);
 
-        var second = HostText.Read(new() { Port = 4711, Hocon = $"checkpoint.journal.file = \"{journal}\"" }, Path.Combine(directory, "second"));
+        using var place = new HostDirectory(new() { DataDirectory = Path.Combine(directory, "second") });
+        var second = HostText.Read(new() { Port = 4711, Hocon = $"checkpoint.journal.file = \"{journal}\"" }, place);
 
         Assert.Equal(journal, second.Options.Journal.File);
         Assert.Equal((1, 1), (locks, LocksOn(journal, Environment.ProcessId)));

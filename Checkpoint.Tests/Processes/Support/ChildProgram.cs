@@ -41,18 +41,24 @@ internal sealed class ChildProgram(IServiceProvider services, string[] firstSett
 
         if (builder.Configuration.GetSection("CheckpointHost").Exists())
             builder.AddCheckpointHost();
+        if (builder.Configuration["OnlyHost"] is not null)
+        {
+            RunUntilShutdown(builder.Build());
+            return;
+        }
+
         builder.AddCheckpointClient();
         builder.Services.AddCheckpointCache(options => (options.Name, options.MaxEntries) = ($"safCkpt=cache-{Environment.ProcessId}", 16));
         if (builder.Configuration["Job"] is not null)
             builder.Services.AddLeaderJob<Leaders.ReportingJob>("job");
         var application = builder.Build();
-        application.Start();
         if (builder.Configuration["Job"] is not null)
         {
-            Console.WriteLine("application started");
-            application.WaitForShutdown();
+            RunUntilShutdown(application);
             return;
         }
+
+        application.Start();
 
         // Apart from the application, whose start would load the key ring: the first call of the repository has to open its checkpoint.
         var keys = new ServiceCollection().AddLogging().AddSingleton(application.Services.GetRequiredService<ICheckpointClient>())
@@ -62,6 +68,13 @@ internal sealed class ChildProgram(IServiceProvider services, string[] firstSett
         program._client.ConnectionChanged += (_, changed) => Console.WriteLine($"connection {changed.Status}: {changed.Reason}");
         while (Console.ReadLine() is { } line)
             Console.WriteLine($"{line} = {program.Run(line.Split(' ')[1])}");
+    }
+
+    private static void RunUntilShutdown(IHost application)
+    {
+        application.Start();
+        Console.WriteLine("application started");
+        application.WaitForShutdown();
     }
 
     /// <summary>Blocks every thread that the pool may have, for good.</summary>

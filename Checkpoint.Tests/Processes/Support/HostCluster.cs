@@ -9,6 +9,8 @@ namespace Checkpoint.Tests.Processes;
 /// </summary>
 public sealed class HostCluster : IAsyncDisposable
 {
+    public const string InMemory = "checkpoint.store.level=memory";
+
     private readonly IReadOnlyList<DnsEndPoint> _members;
     private readonly IReadOnlyList<string> _times;
     private readonly string? _logs = RunningTests.LogDirectory;
@@ -28,6 +30,9 @@ public sealed class HostCluster : IAsyncDisposable
 
     /// <summary>More settings for every host started from now on.</summary>
     public List<string> Settings { get; } = [];
+
+    /// <summary>Comes before <see cref="Settings"/>. Most specs need no store; empty leaves the level unset.</summary>
+    public IReadOnlyList<string> Level { get; set; } = [InMemory];
 
     /// <summary>Variables of every host started from now on.</summary>
     public IDictionary<string, string> Variables => _environment;
@@ -132,7 +137,7 @@ public sealed class HostCluster : IAsyncDisposable
         Index = index,
         SecretFile = TestSecret.File,
         UsesTls = _usesTls,
-        Settings = [$"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}", .. _times, .. Settings, .. settings],
+        Settings = [$"checkpoint.journal.file={Path.Combine(Directory, "journal.db")}", .. _times, .. Level, .. Settings, .. settings],
         // test.sh turns off the runtime's W^X, for speed. It takes descriptors and address space, so a host with limits gets it back.
         Variables = Launcher.Count == 0 ? _environment : new(_environment) { ["DOTNET_EnableWriteXorExecute"] = "1" },
     };

@@ -6,4 +6,6 @@ namespace Checkpoint.Protocol;
 /// </summary>
 public static class ProtocolFor
 {
+    /// <summary>An unset <c>checkpoint.store.level</c> means background. In 0.9 it means memory.</summary>
+    public const int DefaultStores = 11;
 }

@@ -22,7 +22,14 @@ public sealed class TrialHost : IAsyncDisposable
             Index = index,
             SecretFile = site.ClientTls is null ? Path.Combine(site.Directory, "secret") : "",
             UsesTls = site.ClientTls is not null,
-            Settings = [.. site.Journal, $"akka.remote.checkpoint-tcp.hostname={_place.Address}", .. site.Settings, .. _place.Settings],
+            Settings =
+            [
+                .. site.Journal,
+                $"akka.remote.checkpoint-tcp.hostname={_place.Address}",
+                "checkpoint.store.level=memory", // A trial that needs stores names its level.
+                .. site.Settings,
+                .. _place.Settings,
+            ],
         };
     }
 

@@ -34,7 +34,7 @@ host_of() { [ "$1" = "$PWD" ] && echo "$programs/checkpointd" || echo "$1/$build
 # ROOT of the sources, PLACE, NUMBER: a host, whose process is $pids[NUMBER - 1]. $settings are for each; $http_ports are their HTTP endpoints.
 settings=() http_ports=()
 start_host() {
-  local command=("$(host_of "$1")" --config "hocon/node$3.conf" "${settings[@]}")
+  local command=("$(host_of "$1")" --config "hocon/node$3.conf" --set=checkpoint.store.level=memory "${settings[@]}")
   [ ${#http_ports[@]} -eq 0 ] || command+=("--set=checkpoint.http.endpoint=${http_ports[$3 - 1]}")
   rm -f "$2/.run/node$3/ready"
   (cd "$2" && exec "${command[@]}") >>"$2/node$3.log" 2>&1 &

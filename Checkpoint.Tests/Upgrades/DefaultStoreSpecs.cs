@@ -1,0 +1,81 @@
+using Checkpoint.Protocol;
+using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Compatibility;
+using Checkpoint.Tests.Processes;
+using Checkpoint.Tests.Stores;
+using static Checkpoint.Tests.NeedsFactAttribute;
+using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
+
+namespace Checkpoint.Tests.Upgrades;
+
+/// <summary>Real hosts whose configuration names no level.</summary>
+[Trait("Category", "Long")]
+public sealed class DefaultStoreSpecs : IAsyncLifetime
+{
+    private const string Background = "checkpoint.store.level=background";
+
+    private readonly HostCluster _cluster = HostCluster.Of(2);
+
+    public DefaultStoreSpecs() => _cluster.Level = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
+
+    [NeedsFact(History, DisplayName = "Hosts of 0.9 without stores are upgraded in turn, and after the upgrade a stop loses nothing")]
+    public async Task Upgrade()
+    {
+        await StartOldAsync(0);
+        await _cluster.SaveAsync(0, "old");
+        var second = await _cluster.RunAsync(1);
+        await _cluster.SaveAsync(1, "mixed");
+        await RunAsync(0, "status", "--expect", "2");
+        await _cluster.Started[0].StopAsync();
+        var first = await StartOldAsync(0);
+        await first.StopAsync();
+        first = await _cluster.RunAsync(0);
+
+        await RunAsync(0, "upgrade");
+        Assert.Equal(HostExit.Left, await first.StopAsync());
+        Assert.Equal(HostExit.BadConfiguration, await _cluster.Start(0, HostCluster.InMemory).ExitCodeAsync());
+        Assert.Equal(HostExit.Left, await second.StopAsync());
+
+        await _cluster.StartAllAsync();
+        await _cluster.AssertSavedAsync(0, "old", "mixed");
+    }
+
+    [NeedsFact(History, DisplayName = "A store of 0.9 stays in use without its setting, and one that 0.9 ignored is kept aside")]
+    [Trait("Category", "Release")]
+    public async Task Earlier_store()
+    {
+        var host = await StartOldAsync(0, Background);
+        await _cluster.SaveAsync(0, "saved");
+        await host.StopAsync();
+        host = await _cluster.RunAsync(0);
+        await _cluster.AssertSavedAsync(0, "saved");
+        await host.StopAsync();
+        await (await StartOldAsync(0)).StopAsync();
+
+        await _cluster.RunAsync(0);
+        await RunAsync(0, "upgrade");
+
+        var aside = Assert.Single(Directory.GetDirectories(StoreSpecs.StoreOf(_cluster, 0)));
+        using var store = Checkpoint.Host.Store.StoreDirectory.Read(aside, new(), isReadOnly: true);
+        Assert.Contains(store.Contents!.Checkpoints, checkpoint => checkpoint.State.Name.Equals(new CheckpointName("safCkpt=saved")));
+        store.Contents.Release();
+    }
+
+    private async Task<HostUnderTest> StartOldAsync(int index, params string[] settings)
+    {
+        _cluster.Program = (await LastBuild.GetAsync()).Host;
+        var host = await _cluster.RunAsync(index, settings);
+        _cluster.Program = null;
+        return host;
+    }
+
+    private async Task RunAsync(int host, params string[] command)
+    {
+        var run = await CliRun.OfAsync([.. command, "--timeout", "30s", "--socket", _cluster.SocketPath(host)]);
+        Assert.True(run.ExitCode == 0, run.ToString());
+    }
+}
