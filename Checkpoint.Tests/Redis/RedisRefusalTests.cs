@@ -1,5 +1,7 @@
 using Checkpoint.Protocol;
+using Checkpoint.Protocol.Collections;
 using Checkpoint.Redis;
+using Checkpoint.Trials.Redis;
 
 namespace Checkpoint.Tests.Redis;
 
@@ -20,6 +22,12 @@ public sealed class RedisRefusalTests : ConnectedRedisTests
     [Theory(DisplayName = "A refusal is counted for its user and command, and logged with its reason")]
     [InlineData("GEOADD k secret", "geoadd", "unknown command")]
     [InlineData("CLIENT TRACKING on", "client|tracking", "unknown command")]
+    [InlineData("my-secret-passphrase", "other", "unknown command")]
+    [InlineData("secret horse battery staple", "other", "unknown command")]
+    [InlineData("CLIENT secret", "client", "unknown command")]
+    [InlineData("JSON.secret k", "json.*", "unknown command")]
+    [InlineData("MULTI; secret; EXEC", "other", "unknown command")]
+    [InlineData("EVAL redis.pcall('secret') 0", "other", "unknown command")]
     [InlineData("MULTI; GEOADD k; EXEC", "geoadd", "unknown command")]
     [InlineData("EVAL redis.pcall('geoadd','secret') 0", "geoadd", "unknown command")]
     [InlineData("MULTI; COPY a b DB 1; EXEC", "copy", "cannot leave")]
@@ -44,6 +52,41 @@ public sealed class RedisRefusalTests : ConnectedRedisTests
         Assert.Contains($"{command} of the Redis user default was refused", line);
         Assert.Contains(reason, line);
         Assert.DoesNotContain("secret", line);
+    }
+
+    [Fact(DisplayName = "The first word of a request that is too large is not shown unless it is a command")]
+    public async Task Too_large_secret()
+    {
+        await Client.CallAsync("secret", new string('k', 3_000_000));
+
+        Assert.Equal(["default other 1"], Cluster.Refusals);
+    }
+
+    [Fact(DisplayName = "The key that a checkpoint refuses is named to the client, and not to the operator")]
+    public async Task Refused_key()
+    {
+        Cluster.Content.Create("one", maxSections: 1);
+
+        Assert.Contains("secret", await Client.SayAsync("SELECT 1; SET secret 1"));
+
+        Assert.DoesNotContain("secret", await Host.WarningWithAsync("was refused"));
+        Assert.DoesNotContain("secret", Cluster.Servers[0].Refusals().Rows.Single().LastReason);
+    }
+
+    [Fact(DisplayName = "Failed logins, protocol errors and errors of scripts put no text of the client into the log")]
+    public async Task Other_text()
+    {
+        using var stranger = await RespClient.ConnectAsync(Cluster.Ports[0]);
+        await stranger.SayAsync("secret; AUTH secret; AUTH secret secret; HELLO 3 AUTH secret secret; HELLO 3 secret");
+        await stranger.SendAsync("*1\r\nsecret\r\n");
+        await stranger.ReadAsync();
+        await Client.SayAsync("CLIENT SETNAME secret; EVAL secret 0; EVAL error('secret') 0; EVAL return(secret) 0; SELECT secret; LCS");
+
+        List<string> lines = [];
+        while (lines.LastOrDefault()?.Contains("lcs", StringComparison.Ordinal) != true)
+            lines.Add(await Host.NextWarningAsync());
+        Assert.Equal(4, lines.Count);
+        Assert.DoesNotContain(lines.Concat(Host.Notices), line => line.Contains("secret", StringComparison.Ordinal));
     }
 
     [Theory(DisplayName = "A commit that the cluster refuses is counted")]
@@ -90,11 +133,11 @@ public sealed class RedisRefusalTests : ConnectedRedisTests
         Assert.Equal(["default geoadd 1"], Cluster.Refusals);
     }
 
-    [Fact(DisplayName = "Invented names make no more than a bounded number of counts, and each is logged once in a minute")]
+    [Fact(DisplayName = "Many commands make no more than a bounded number of counts, and each is logged once in a minute")]
     public void Bounded()
     {
         var refusals = new Refusals();
-        var names = Enumerable.Range(0, 1000).Select(number => $"{(char)('a' + (number % 26))}{(char)('a' + (number / 26 % 26))}").Append("a\nb\"");
+        var names = RedisCommandNames.Supported.Take(100).Append("a\nb\"");
 
         var first = LinesOf(names);
         var again = LinesOf(names);
@@ -102,7 +145,7 @@ public sealed class RedisRefusalTests : ConnectedRedisTests
         var later = LinesOf(names);
 
         Assert.Equal((Refusals.CommandsMax + 1, 0, Refusals.CommandsMax + 1), (first, again, later));
-        Assert.Equal((Refusals.CommandsMax + 1, 3003), (refusals.Rows().Count, refusals.Rows().Sum(row => row.Count)));
+        Assert.Equal((Refusals.CommandsMax + 1, 303), (refusals.Rows().Count, refusals.Rows().Sum(row => row.Count)));
 
         int LinesOf(IEnumerable<string> commands) =>
             commands.Count(name => refusals.Add("user", name, new("ERR no", ErrorKind.Refusal), Cluster.Content.Clock) is not null);

@@ -12,7 +12,16 @@ internal sealed class HostException(AisStatus status, Reply.Error error) : Reply
 
     public static HostException Refused(AisStatus status, string error) => new(status, new(error, ErrorKind.Refusal));
 
-    public static HostException Of(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
+    public static HostException Of(SessionProtocol.Answer answer, bool isChange)
+    {
+        var failure = WithReasonOf(answer, isChange);
+        if (answer.Reason?.StartsWith("section ", StringComparison.Ordinal) != true)
+            return failure;
+        var logged = $"the checkpoint has refused one of its keys ({answer.Status}), and the client has got the reason";
+        return new(failure.Status, failure.Reply with { LoggedText = logged }) { IsUnknown = failure.IsUnknown };
+    }
+
+    private static HostException WithReasonOf(SessionProtocol.Answer answer, bool isChange) => answer.Status switch
     {
         AisStatus.Timeout when isChange => new(answer.Status, new($"ERR outcome unknown: {answer.Reason}")) { IsUnknown = true },
 

@@ -55,6 +55,9 @@ internal abstract record Reply
     /// <param name="Text">Begins with a code such as ERR.</param>
     public sealed record Error(string Text, ErrorKind Kind = ErrorKind.Ordinary) : Reply
     {
+        /// <summary>The operator sees it in place of a text that names a key. A key can be a secret, such as a session's id.</summary>
+        public string? LoggedText { get; init; }
+
         public static Error TryAgain(string because) => new($"TRYAGAIN nothing was applied, because {because}", ErrorKind.TryAgain);
     }
 

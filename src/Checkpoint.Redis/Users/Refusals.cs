@@ -1,19 +1,14 @@
-using System.Buffers;
-
 namespace Checkpoint.Redis;
 
 /// <summary>The errors that one user has got on this host, and that Redis would not have given, by command. Thread-safe.</summary>
 internal sealed class Refusals
 {
-    /// <summary>A client can invent names, so further ones count as <see cref="Other"/>.</summary>
+    /// <summary>Further ones count as <see cref="KnownCommands.Other"/>, which bounds the metrics and the status.</summary>
     public const int CommandsMax = 64;
 
-    private const string Other = "other";
-    private const int NameMax = 40;
     private const int ReasonMax = 300;
 
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
-    private static readonly SearchValues<char> NameLetters = SearchValues.Create("abcdefghijklmnopqrstuvwxyz._-|");
 
     private readonly Dictionary<string, Entry> _entries = [];
 
@@ -21,12 +16,12 @@ internal sealed class Refusals
     /// <returns>A line for the log, at most once in a minute for each command; otherwise null.</returns>
     public string? Add(string user, string command, Reply.Error error, TimeProvider clock)
     {
-        var reason = error.Kind == ErrorKind.UnknownCommand ? "ERR unknown command" : Printable(error.Text);
+        var reason = error.Kind == ErrorKind.UnknownCommand ? "ERR unknown command" : Printable(error.LoggedText ?? error.Text);
+        var shown = KnownCommands.ShownNameOf(command);
         var now = clock.GetTimestamp();
         lock (_entries)
         {
-            var isName = command.Length is > 0 and <= NameMax && !command.AsSpan().ContainsAnyExcept(NameLetters);
-            var name = isName && (_entries.Count < CommandsMax || _entries.ContainsKey(command)) ? command : Other;
+            var name = _entries.Count < CommandsMax || _entries.ContainsKey(shown) ? shown : KnownCommands.Other;
             var before = _entries.GetValueOrDefault(name);
             var isLogged = before is null || clock.GetElapsedTime(before.LoggedAt, now) >= LogInterval;
             var row = new SessionProtocol.RedisRefusalRow(user, name, (before?.Row.Count ?? 0) + 1, AisTime.Now(clock), reason);
