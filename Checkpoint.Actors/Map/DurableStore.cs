@@ -80,9 +80,14 @@ public sealed class DurableStore : ReceiveActor
 
     private sealed record NextStep : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
+    private sealed record CheckFiles : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
     /// <summary>Blocks on disk I/O, so it has its own thread.</summary>
-    private sealed class Writer : ReceiveActor
+    private sealed class Writer : ReceiveActor, IWithTimers
     {
+        /// <summary>A host without writes makes no commit that could notice the loss of its files.</summary>
+        private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
         private bool _isReclaiming;
 
         public Writer()
@@ -96,9 +101,18 @@ public sealed class DurableStore : ReceiveActor
                 });
                 if (!_isReclaiming && !Store.NeedsRewrite)
                     Reclaim();
+                if (!Timers.IsTimerActive(nameof(CheckFiles)))
+                    Timers.StartPeriodicTimer(nameof(CheckFiles), new CheckFiles(), CheckInterval);
             });
             Receive<NextStep>(_ => Reclaim());
+            Receive<CheckFiles>(_ =>
+            {
+                if (!Store.NeedsRewrite && Store.WasChanged)
+                    Context.System.EventStream.Publish(new SectionMapProtocol.StoreChanged());
+            });
         }
+
+        public ITimerScheduler Timers { get; set; } = null!;
 
         private static ContentStore Store => MapExtension.Get(Context.System).Store!;
 

@@ -52,6 +52,9 @@ public static class SectionMapProtocol
         public Dictionary<IncarnationId, PartRewrites> Rewrites { get; init; } = [];
     }
 
+    /// <summary>On the EventStream: another program has removed or changed the store's files.</summary>
+    public sealed record StoreChanged;
+
     /// <summary><see cref="PartsChanged"/>, <see cref="Dropped"/> and <see cref="Save"/>, in order. A message for each would cost more than its work does.</summary>
     public sealed record Batch(IReadOnlyList<object> Messages);
 }

@@ -7,7 +7,8 @@ namespace Checkpoint.Actors.Store;
 /// The checkpoints in one host's store. It keeps the checksum of each row in memory, so a commit writes only the rows that differ, and
 /// reads none. Not thread-safe.
 /// </summary>
-public sealed class ContentStore(IStoreRows rows)
+/// <param name="redoFiles">Null for a store that has no redo log.</param>
+public sealed class ContentStore(IStoreRows rows, IRedoFiles? redoFiles = null)
 {
     /// <summary>About 2 MiB. A larger checkpoint is deleted in steps, so that other commits need not wait for all of it.</summary>
     private const int PartsPerStep = 32;
@@ -22,6 +23,16 @@ public sealed class ContentStore(IStoreRows rows)
 
     private readonly StoreTransaction _transaction = new(rows);
     private long _lastNumber;
+    private long _firstRedoFile;
+
+    /// <summary>The files of the redo log before this one are deleted.</summary>
+    private long _oldestRedoFile;
+
+    /// <summary>Another thread than that of the commits may append to it.</summary>
+    public RedoLog? Redo { get; } = redoFiles is null ? null : new(redoFiles);
+
+    /// <inheritdoc cref="IStoreRows.WereChanged"/>
+    public bool WasChanged => rows.WereChanged;
 
     /// <value>The number of the last commit; 0 if there was none.</value>
     public long Commits { get; private set; }
@@ -33,7 +44,7 @@ public sealed class ContentStore(IStoreRows rows)
 
     public long Bytes => rows.Bytes;
 
-    /// <summary>Reads and checks all rows. Call it once, before the first commit.</summary>
+    /// <summary>Reads and checks all rows, and applies the redo log. Call it once, before the first commit.</summary>
     /// <param name="memory">Where the tables go.</param>
     /// <returns>Null if there are no rows.</returns>
     /// <exception cref="StoreDamagedException">A row is wrong or missing.</exception>
@@ -58,7 +69,8 @@ public sealed class ContentStore(IStoreRows rows)
         }
 
         Commits = header?.Commit ?? 0;
-        return header is null ? null : new(header.Metadata, header.Cluster, loader.Checkpoints);
+        _firstRedoFile = header?.FirstRedoFile ?? 0;
+        return header is null ? null : WithRedo(new(header.Metadata, header.Cluster, loader.Checkpoints), memory);
 
         void Take(long key, ReadOnlySpan<byte> sealedValue)
         {
@@ -106,6 +118,7 @@ public sealed class ContentStore(IStoreRows rows)
             else
                 _transaction.Run(() => rows.Commit(Commits + 1, () => Write(batch)));
             Commits++;
+            _firstRedoFile = Math.Max(_firstRedoFile, batch.FirstRedoFile);
         }
         catch (StoreDamagedException)
         {
@@ -124,6 +137,12 @@ public sealed class ContentStore(IStoreRows rows)
     /// <exception cref="IOException">The step failed, and nothing has changed.</exception>
     public bool Reclaim()
     {
+        if (_oldestRedoFile < _firstRedoFile)
+        {
+            redoFiles!.DeleteBefore(_firstRedoFile);
+            _oldestRedoFile = _firstRedoFile;
+        }
+
         if (rows.Shrink())
             return true;
         if (_garbage.Count == 0)
@@ -154,6 +173,15 @@ public sealed class ContentStore(IStoreRows rows)
             throw new IOException($"its disk has {free >> 20} MiB free, and catching up may take {needed >> 20} MiB");
     }
 
+    private StoreContents WithRedo(StoreContents contents, ContentMemory memory)
+    {
+        if (redoFiles is null)
+            return contents;
+        var loader = new RedoLoader(contents.Checkpoints, memory);
+        var replay = loader.Load(redoFiles, _firstRedoFile);
+        return contents with { Checkpoints = loader.Checkpoints, Redo = replay };
+    }
+
     private void Rewrite(WriteBatch batch)
     {
         _entries.Clear();
@@ -175,7 +203,10 @@ public sealed class ContentStore(IStoreRows rows)
 
         var header = _transaction.Row;
         header.Clear();
-        StoreFormat.Write(header, new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _transaction.Sum, StoreFormat.Version));
+        var firstRedoFile = Math.Max(_firstRedoFile, batch.FirstRedoFile);
+        var version = firstRedoFile > 0 ? StoreFormat.Version : StoreFormat.VersionWithoutRedo;
+        var written = new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _transaction.Sum, version);
+        StoreFormat.Write(header, written with { FirstRedoFile = firstRedoFile });
         StoreFormat.Seal(StoreFormat.HeaderKey, header);
         rows.Put(StoreFormat.HeaderKey, header.Written.Span);
     }

@@ -9,6 +9,9 @@ public interface IStoreRows
     /// <value>Bytes by which the rows could still grow.</value>
     long FreeBytes => long.MaxValue;
 
+    /// <value>Another program has removed or changed the rows since the last commit, so the next one will find them damaged.</value>
+    bool WereChanged => false;
+
     /// <summary>Reads all rows in key order. A value is valid only during its callback.</summary>
     /// <exception cref="StoreDamagedException">They cannot be read to the end.</exception>
     void Read(Action<long, ReadOnlySpan<byte>> take);

@@ -15,8 +15,11 @@ namespace Checkpoint.Actors.Store;
 /// </summary>
 internal static class StoreFormat
 {
-    /// <summary>The format that every commit writes. Each earlier one is a subset of it.</summary>
-    public const ushort Version = 4;
+    /// <summary>The newest format. Each earlier one is a subset of it.</summary>
+    public const ushort Version = 5;
+
+    /// <summary>A store keeps this format, which 0.9 reads, until it has had a redo log.</summary>
+    public const ushort VersionWithoutRedo = 4;
 
     /// <summary>From this format on, a store may have parts of deleted checkpoints, which are not in the sum.</summary>
     public const ushort VersionWithGarbage = 2;
@@ -81,6 +84,8 @@ internal static class StoreFormat
             to.I64(number);
         to.Bool(store.ReplacesDamaged);
         to.U64(header.Sum);
+        if (header.Version > VersionWithoutRedo)
+            to.I64(header.FirstRedoFile);
     }
 
     /// <exception cref="NotSupportedException">A later release wrote it.</exception>
@@ -92,7 +97,10 @@ internal static class StoreFormat
             throw new NotSupportedException($"it has format {version}, and this release reads 1 to {Version}");
         var (id, node, cluster) = (from.Guid(), from.Text(), from.Guid());
         var (written, completeIn, commit) = (from.I64(), from.I64(), from.I64());
-        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64(), version);
+        return new(new(id, node, written, completeIn, from.Bool()), cluster, commit, from.U64(), version)
+        {
+            FirstRedoFile = version > VersionWithoutRedo ? from.I64() : 0,
+        };
     }
 
     /// <summary>Host ids are not stored: no host process survives until a restore.</summary>
@@ -140,4 +148,8 @@ internal enum RowKind
 
 /// <param name="Commit">The number of the last commit.</param>
 /// <param name="Sum">The sum of the checksums of all other rows.</param>
-internal sealed record StoreHeader(StoreMetadata Metadata, Guid Cluster, long Commit, ulong Sum, ushort Version);
+internal sealed record StoreHeader(StoreMetadata Metadata, Guid Cluster, long Commit, ulong Sum, ushort Version)
+{
+    /// <inheritdoc cref="WriteBatch.FirstRedoFile"/>
+    public long FirstRedoFile { get; init; }
+}

@@ -15,6 +15,9 @@ public sealed record WriteBatch(
 
     /// <summary>It tests the disk of a host on probation, and fails unless there is room to catch up.</summary>
     public bool IsTest { get; init; }
+
+    /// <summary>After this batch, the store has all updates of the earlier files of its <see cref="RedoLog"/>.</summary>
+    public long FirstRedoFile { get; init; }
 }
 
 /// <summary>Brings one stored checkpoint up to <paramref name="Sequence"/>.</summary>
@@ -37,6 +40,9 @@ public sealed record PartRewrites(IReadOnlyList<int> Due, IReadOnlyList<int> Old
 /// <param name="Cluster">Empty if the store was never written in a view.</param>
 public sealed record StoreContents(StoreMetadata Metadata, Guid Cluster, IReadOnlyList<StoredCheckpoint> Checkpoints)
 {
+    /// <summary>The checkpoints include these updates.</summary>
+    public RedoReplay Redo { get; init; } = RedoReplay.None;
+
     public void Release()
     {
         foreach (var checkpoint in Checkpoints)

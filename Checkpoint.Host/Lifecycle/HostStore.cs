@@ -16,10 +16,9 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
     /// <summary>A file that names the last run that stopped with this store.</summary>
     private const string StoppedName = "stopped";
 
-    private const string UseImport = "To go back to a copy, use 'checkpoint export --store COPY' and 'checkpoint import'";
-
     private readonly string _path = configuration.Options.StoreDirectory;
     private StoreDirectory? _opened;
+    private StoreCopies? _copies;
 
     /// <summary>The hosts of the newest view that are known to have stopped, even if their addresses cannot be asked.</summary>
     public IReadOnlyList<HostId> Predecessors { get; private set; } = [];
@@ -57,6 +56,7 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
     /// <summary>Call it after the actor system has ended.</summary>
     public void MarkStopped(HostId self)
     {
+        _copies?.RecordOrigin();
         try
         {
             if (_opened is not null)
@@ -90,14 +90,15 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
             throw Refuse($"is that of {found.Node} at {required.Host.Address}, and the restore needs it. Start with checkpoint.node-name = "
                 + $"{found.Node}; the name can change at a later start. If this is a copy, start {found.Node} first");
 
-        if ((_opened.WhyOlder ?? StoreRules.WhyNeedsNewId(metadata, node, newest)) is { } why)
+        var why = _opened.WhyOlder ?? StoreRules.WhyNeedsNewId(metadata, node, newest);
+        var copies = new StoreCopies(_path, node, self, newest, log, clock);
+        copies.ExportIfCopy(_opened.Contents, why);
+        copies.RecordOrigin();
+        _copies = copies;
+        if (why is not null)
         {
-            log.Warning("The store in {0} gets a new id, because it is an older copy or another node's: {1}. {2}.", _path, why, UseImport);
+            log.Warning("The store in {0} gets a new id, because it is an older copy or another node's: {1}.", _path, why);
             metadata = (_opened.WhyOlder is null ? metadata : StoreRules.WithoutLastCommits(metadata)) with { Id = Guid.NewGuid(), Node = node };
-        }
-        else if (StoreRules.LacksLastRun(metadata, newest))
-        {
-            log.Warning("The store in {0} has nothing of this host's last run, so it may be an older copy. {1}.", _path, UseImport);
         }
 
         if (metadata != found)

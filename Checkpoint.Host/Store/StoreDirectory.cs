@@ -8,6 +8,8 @@ namespace Checkpoint.Host.Store;
 /// <param name="Contents">Null if the store has no rows.</param>
 public sealed record StoreDirectory(StoreRows Rows, ContentStore Store, StoreContents? Contents) : IDisposable
 {
+    private RedoFiles? Redo { get; init; }
+
     /// <summary>Set if its rows are sound but lack the last commits, as in a copy that was made while its host ran.</summary>
     public string? WhyOlder { get; private init; }
 
@@ -41,21 +43,23 @@ public sealed record StoreDirectory(StoreRows Rows, ContentStore Store, StoreCon
     {
         Directory.CreateDirectory(path, StoreRows.PrivateDirectory);
         StoreDirectory opened;
-        var wasDamaged = false;
+        string? aside = null;
         try
         {
             opened = Read(path, memory);
         }
         catch (StoreDamagedException e)
         {
-            warn($"The store in {path} is damaged: {e.Message}. It is moved to {StoreRows.MoveAside(path)}, and this host starts with "
+            aside = StoreRows.MoveAside(path);
+            warn($"The store in {path} is damaged: {e.Message}. It is moved to {aside}, and this host starts with "
                 + "an empty one. Other hosts or a backup must supply the content.");
-            (opened, wasDamaged) = (Read(path, memory), true);
+            opened = Read(path, memory);
         }
 
         if (opened.Contents is not null)
             return opened;
-        var metadata = new StoreMetadata(Guid.NewGuid(), node, WrittenInView: 0, CompleteInView: 0, ReplacesDamaged: wasDamaged);
+        opened.MoveRedoLog(aside ?? Path.Combine(path, StoreRows.DamagedName));
+        var metadata = new StoreMetadata(Guid.NewGuid(), node, WrittenInView: 0, CompleteInView: 0, ReplacesDamaged: aside is not null);
         return opened.CommitHeader(new StoreContents(metadata, Cluster: Guid.Empty, Checkpoints: []));
     }
 
@@ -64,7 +68,11 @@ public sealed record StoreDirectory(StoreRows Rows, ContentStore Store, StoreCon
     public StoreDirectory With(StoreMetadata metadata) => CommitHeader(Contents! with { Metadata = metadata });
 
     /// <summary>Closes the file. The tables belong to the caller that took <see cref="Contents"/>.</summary>
-    public void Dispose() => Rows.Dispose();
+    public void Dispose()
+    {
+        Redo?.Dispose();
+        Rows.Dispose();
+    }
 
     private static StoreDirectory ReadOnce(string path, ContentMemory memory, bool isReadOnly)
     {
@@ -72,12 +80,13 @@ public sealed record StoreDirectory(StoreRows Rows, ContentStore Store, StoreCon
         try
         {
             var rows = new StoreRows(path, file);
-            var store = new ContentStore(rows);
+            var redo = new RedoFiles(path);
+            var store = new ContentStore(rows, redo);
             var (lastCommit, contents) = (file.LastCommit, store.Load(memory));
             var whyOlder = store.Commits < lastCommit ? $"it ends at commit {store.Commits}, and has had {lastCommit}" : null;
             return contents is null && whyOlder is not null
                 ? throw new StoreDamagedException(whyOlder)
-                : new(rows, store, contents) { WhyOlder = whyOlder };
+                : new(rows, store, contents) { WhyOlder = whyOlder, Redo = redo };
         }
         catch
         {
@@ -104,6 +113,16 @@ public sealed record StoreDirectory(StoreRows Rows, ContentStore Store, StoreCon
         catch (StoreDamagedException damage)
         {
             return damage.Message;
+        }
+    }
+
+    /// <summary>A new store must not apply the log of the rows that were here before it.</summary>
+    private void MoveRedoLog(string to)
+    {
+        foreach (var path in Redo!.Paths)
+        {
+            Directory.CreateDirectory(to, StoreRows.PrivateDirectory);
+            File.Move(path, Path.Combine(to, Path.GetFileName(path)), overwrite: true);
         }
     }
 

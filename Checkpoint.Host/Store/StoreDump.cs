@@ -27,14 +27,7 @@ public static class StoreDump
             if (opened.WhyOlder is { } why)
                 warn($"the store in {directory} is an older copy, and lacks the last writes: {why}");
             using var buffered = new BufferedStream(output, 256 * 1024);
-            var linked = (opened.Contents?.Checkpoints ?? [])
-                .Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id && !checkpoint.State.Unlinked)
-                .Where(checkpoint => ServiceCheckpoints.TreatmentOf(checkpoint.State.Name).IsExported);
-
-            // A crash may leave two linked checkpoints of one name. The later one replaced the other.
-            var newest = linked.GroupBy(checkpoint => checkpoint.State.Name)
-                .Select(sameName => sameName.MaxBy(checkpoint => checkpoint.State.CreationTime)!).ToList();
-            foreach (var checkpoint in newest)
+            foreach (var checkpoint in Exported(opened.Contents))
                 Write(checkpoint, buffered);
             return null;
         }
@@ -50,6 +43,20 @@ public static class StoreDump
         {
             return $"the store in {directory} cannot be read: {e.Message}";
         }
+    }
+
+    /// <summary>The checkpoints of a store that belong in an export.</summary>
+    internal static List<StoredCheckpoint> Exported(StoreContents? contents)
+    {
+        var linked = (contents?.Checkpoints ?? [])
+            .Where(checkpoint => checkpoint.State.Incarnation != JournalCheckpoint.Id && !checkpoint.State.Unlinked)
+            .Where(checkpoint => ServiceCheckpoints.TreatmentOf(checkpoint.State.Name).IsExported);
+
+        // A crash may leave two linked checkpoints of one name. The later one replaced the other.
+        return
+        [
+            .. linked.GroupBy(checkpoint => checkpoint.State.Name).Select(sameName => sameName.MaxBy(one => one.State.CreationTime)!),
+        ];
     }
 
     /// <summary>Takes a read lock, which keeps a host from starting meanwhile. A file system without locks has no running host.</summary>

@@ -87,6 +87,20 @@ public sealed class StoreFile : IDisposable
             ? number
             : 0;
 
+    /// <summary>Opens a file for writing. If it is new, only its owner may read it.</summary>
+    internal static SafeFileHandle CreatePrivate(string path)
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.Write,
+            Share = FileShare.ReadWrite,
+            UnixCreateMode = Private,
+        };
+        new FileStream(path, options).Dispose();
+        return File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+    }
+
     public void Read(Action<long, ReadOnlySpan<byte>> take)
     {
         if (!Step(Prepare("SELECT 1 FROM sqlite_schema"), resets: true))
@@ -253,11 +267,7 @@ public sealed class StoreFile : IDisposable
         }
     }
 
-    private SafeFileHandle Create(string name)
-    {
-        new FileStream(PathOf(name), new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Share = FileShare.ReadWrite, UnixCreateMode = Private }).Dispose();
-        return File.OpenHandle(PathOf(name), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-    }
+    private SafeFileHandle Create(string name) => CreatePrivate(PathOf(name));
 
     private string PathOf(string name) => Path.Combine(_directory, name);
 

@@ -35,6 +35,8 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
 
     public long FreeBytes => new DriveInfo(directory).AvailableFreeSpace;
 
+    public bool WereChanged => _stamp is not null && _stamp != Stamp();
+
     /// <summary>D5: makes the journal as durable as the content that is about to be committed. If it throws, the commit fails.</summary>
     public Action BeforeCommit { get; set; } = () => { };
 
@@ -138,7 +140,7 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
     {
         try
         {
-            if (_isDamaged || (_stamp is not null && _stamp != Stamp()))
+            if (_isDamaged || WereChanged)
                 throw new StoreDamagedException($"the files in {directory} were removed, changed or damaged");
             write();
         }

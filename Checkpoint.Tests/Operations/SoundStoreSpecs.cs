@@ -152,7 +152,7 @@ public sealed class SoundStoreSpecs : IAsyncLifetime
         await _cluster.CommandAsync(0, "show", "safCkpt=kept");
 
         Assert.Matches("WARN .*export --store", await host.LogsAsync("safCkpt=kept view"));
-        Assert.Matches("WARN .*export --store", await host.LogsAsync("an older copy"));
+        Assert.Matches("WARN .*exported the store to", await host.LogsAsync("may be a copy"));
         await ExportAsync(Backup);
         Assert.Equal(CliExit.Ok, (await _cluster.CommandAsync(0, "import", Path.Combine(_cluster.Directory, "export"))).ExitCode);
         await _cluster.AssertSavedAsync(0, "kept");

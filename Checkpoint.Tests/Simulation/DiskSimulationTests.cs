@@ -4,7 +4,7 @@ namespace Checkpoint.Tests.Simulation;
 
 public sealed class DiskSimulationTests
 {
-    [Theory(DisplayName = "D1 to D7, J1, J2: schedules with power cuts, clean stops and harmed disks keep what each level promises")]
+    [Theory(DisplayName = "D1 to D8, J1, J2: schedules with power cuts, clean stops and harmed disks keep what each level promises")]
     [InlineData(ScheduleKind.Disks)]
     [InlineData(ScheduleKind.Journals)]
     public void First_schedules(ScheduleKind kind) => Run(kind, 1, 100);

@@ -159,7 +159,7 @@ public sealed class ChangeRowTests
         {
             new CheckpointRows(1, firstChangeRow: StoreFormat.ChangeRowsMax - 3).Write(transaction, empty, 0);
             var header = new WireWriter();
-            StoreFormat.Write(header, new StoreHeader(Metadata, Guid.Empty, 1, transaction.Sum, StoreFormat.Version));
+            StoreFormat.Write(header, new StoreHeader(Metadata, Guid.Empty, 1, transaction.Sum, StoreFormat.VersionWithoutRedo));
             transaction.Replace(StoreFormat.HeaderKey, 0, header);
         });
         Restart();

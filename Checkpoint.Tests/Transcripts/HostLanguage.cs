@@ -46,6 +46,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
 ///   stores unset [except x]      the same with no level, and a pattern for the level memory      levels: those of each host's replicas
 ///   disk a hangs                 no commit of its store ends       disk a works             disk a wiped: under its running host
+///   commits of a hang            but its redo log takes appends    commits of a work
 ///   disk a commits               how many its store has made       disk a changes: how many change rows it has
 ///   memory a short               nothing may grow there
 ///   mirrored at a                what a sender is told: the checkpoints that have changed since it last asked
@@ -145,6 +146,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["disk", var name, "hangs" or "works"]:
                 _hosts.DiskOf(name).Hangs = words[2] == "hangs";
+                break;
+            case ["commits", "of", var name, "hang" or "work"]:
+                _hosts.DiskOf(name).CommitsHang = words[3] == "hang";
                 break;
             case ["disk", var name, "commits"]:
                 Say($"{name} has made {_hosts.DiskOf(name).Commits} commits");

@@ -11,8 +11,10 @@ internal sealed class TranscriptDisk(string node)
     private readonly SimDisk _rows = new();
     private ContentStore? _store;
 
-    /// <summary>No commit ends while it is set.</summary>
+    /// <summary>No commit or append ends while it is set.</summary>
     public bool Hangs { get; set; }
+
+    public bool CommitsHang { get; set; }
 
     public int Commits { get; private set; }
 
@@ -21,7 +23,7 @@ internal sealed class TranscriptDisk(string node)
     /// <summary>Loads the store as a starting host does.</summary>
     public StoreContents Open()
     {
-        _store = new ContentStore(_rows);
+        _store = new ContentStore(_rows, _rows.Redo);
         return _store.Load(new ContentMemory()) ?? new(new(new Guid(node[0], 0, 0, new byte[8]), node, 0, 0, false), Guid.Empty, []);
     }
 
@@ -31,6 +33,7 @@ internal sealed class TranscriptDisk(string node)
         {
             var rewrites = _store!.Commit(batch);
             _store.Verify();
+            _rows.Redo.DeleteBefore(batch.FirstRedoFile);
             Commits++;
             return new(null, 0, 0) { Rewrites = rewrites };
         }
@@ -40,10 +43,17 @@ internal sealed class TranscriptDisk(string node)
         }
     }
 
+    /// <returns>Null on success.</returns>
+    public string? Append(RedoBatch batch) => SimStores.TryAppend(_store!, batch);
+
     public void SetFull(bool isFull) => _rows.IsFull = isFull;
 
     public void SetFreeBytes(long bytes) => _rows.FreeBytes = bytes;
 
     /// <summary>Removes all rows under the running host.</summary>
-    public void Wipe() => (_rows.Rows, _rows.IsDamaged) = ([], true);
+    public void Wipe()
+    {
+        (_rows.Rows, _rows.IsDamaged) = ([], true);
+        _rows.Redo.Clear();
+    }
 }

@@ -228,7 +228,10 @@ internal sealed class TranscriptHosts
                 At(2 * Millisecond, () => Append(host, append.Row, append.After));
                 break;
             case MachineOutput.Map { Message: SectionMapProtocol.Save save }:
-                Commit(host, save.Changes);
+                UseDisk(host, disk => disk.CommitsHang ? null : new MachineInput.Stored(disk.Commit(save.Changes)));
+                break;
+            case MachineOutput.AppendRedo append:
+                UseDisk(host, disk => new MachineInput.RedoAppended(disk.Append(append.Batch)));
                 break;
             case MachineOutput.Probe probe when All.Find(other => other.Id == probe.Host) is { IsAlive: false, IsNear: true }:
                 At(Millisecond, () => Step(host, new MachineInput.KnownDead(probe.Host, "the kernel says so")));
@@ -243,12 +246,12 @@ internal sealed class TranscriptHosts
     }
 
     /// <summary>Takes a millisecond, or until the disk works again. It is lost if the host dies before that.</summary>
-    private void Commit(TranscriptHost host, WriteBatch batch) => At(Millisecond, () => Do(host, () =>
+    private void UseDisk(TranscriptHost host, Func<TranscriptDisk, MachineInput?> write) => At(Millisecond, () => Do(host, () =>
     {
-        if (DiskOf(host.Name).Hangs)
-            Commit(host, batch);
+        if (DiskOf(host.Name) is { Hangs: false } disk && write(disk) is { } result)
+            Take(host, result);
         else
-            Take(host, new MachineInput.Stored(DiskOf(host.Name).Commit(batch)));
+            UseDisk(host, write);
     }));
 
     private void Append(TranscriptHost host, View row, long after)

@@ -25,6 +25,9 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     public Task Power_cut() => RunAsync(
         ["run.sh", "faults", "--store", "--no-fsync", "--each", "1", "--kinds", "power cut"], $"{Positive} writes; .* nothing wrong");
 
+    [Fact(DisplayName = "run.sh lone finds every answered write after kills of the only host")]
+    public Task Lone_host() => RunAsync("run.sh lone --kills 2", $"ok: 2 kills lost none of {Positive} answered writes in C");
+
     [NeedsFact(Root, "etcd", "nft", "wirefilter", DisplayName = "run.sh sick finds a forgotten connection replaced")]
     [Trait("Category", "Release")]
     [Trait("Runs", "Alone")] // It judges the latency of writes.

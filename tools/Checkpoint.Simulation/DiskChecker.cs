@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Simulation;
 
-/// <summary>Checks what stores contain and what views restore: D1, D2, D6, D7, J1 and J2 of docs/PROPERTIES.md.</summary>
+/// <summary>Checks what stores contain and what views restore: D1, D2, D6, D7, D8, J1 and J2 of docs/PROPERTIES.md.</summary>
 internal sealed class DiskChecker(SimWorld world)
 {
     private readonly Dictionary<(int Slot, IncarnationId Id), long> _loaded = [];
@@ -33,6 +33,8 @@ internal sealed class DiskChecker(SimWorld world)
         foreach (var (state, table, _) in contents.Checkpoints)
         {
             _loaded[(slot, state.Incarnation)] = table.Sequence;
+            if (Checkpoints[state.Incarnation].InRedoLog.Contains(table.Sequence))
+                Checkpoints[state.Incarnation].Contents.TryAdd(table.Sequence, SimChecker.Bytes(table));
             if (Checkpoints[state.Incarnation].Contents.GetValueOrDefault(table.Sequence) != SimChecker.Bytes(table))
                 world.Checker.Fail("D1", $"disk {slot} has {state.Name} at {table.Sequence} with other content than that update left");
         }
@@ -59,8 +61,11 @@ internal sealed class DiskChecker(SimWorld world)
     public void OnAbsent(DiskCheckpoint checkpoint, string where)
     {
         if (checkpoint is { Promised: > 0, WasDeletionAsked: false })
-            world.Checker.Fail("D2", $"{checkpoint.State.Name} is lost in {where}, with update {checkpoint.Promised}");
+            world.Checker.Fail(
+                PropertyOf(checkpoint, "D2"), $"{checkpoint.State.Name} is lost in {where}, with update {checkpoint.Promised}");
     }
+
+    private static string PropertyOf(DiskCheckpoint checkpoint, string otherwise) => checkpoint.IsPromisedByKernel ? "D8" : otherwise;
 
     private void OnRestored(DiskCheckpoint checkpoint, Replica replica, long from)
     {
@@ -69,7 +74,8 @@ internal sealed class DiskChecker(SimWorld world)
         checkpoint.Contents[replica.StartEnd] = from == 0 ? SimChecker.Bytes(replica.Table!) : checkpoint.Contents[from];
         checkpoint.Last = Math.Max(checkpoint.Last, replica.StartEnd);
         if (checkpoint is { Promised: > 0, WasDeletionAsked: false } && checkpoint.Promised < replica.StartEnd && !checkpoint.Has(from, checkpoint.Promised))
-            world.Checker.Fail("D6", $"{replica.Name} is restored from {from}, which lacks update {checkpoint.Promised}");
+            world.Checker.Fail(
+                PropertyOf(checkpoint, "D6"), $"{replica.Name} is restored from {from}, which lacks update {checkpoint.Promised}");
         if (replica.Table!.KnowsChangesAfter(from))
             world.Checker.Fail("D6", $"a tracker of {replica.Name} would be told no gap");
     }

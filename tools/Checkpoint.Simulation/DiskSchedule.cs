@@ -70,6 +70,7 @@ public sealed class DiskSchedule : ISchedule
         World.RunUntil(World.Time + Second);
         Settle("after the last fault", mayLose: true);
         CheckStandbys();
+        CheckRedoLogs();
         foreach (var checkpoint in Saved)
             if (World.Running(0)!.Machine.Replicas.Peek(checkpoint.State.Incarnation) is { } replica)
                 checkpoint.Promised = replica.Mark;
@@ -88,6 +89,15 @@ public sealed class DiskSchedule : ISchedule
                 World.Checker.Fail("S18", $"{checkpoint.State.Name} differs");
     }
 
+    /// <summary>A log that outlives the commit of its updates would fill the disk.</summary>
+    private void CheckRedoLogs()
+    {
+        if (!World.RunUntil(() => _stores.Disks.All(disk => disk.Redo.List().Count == 0), 2 * Second))
+            World.Checker.Fail("D8", "an idle store keeps its redo log");
+        foreach (var checkpoint in Saved)
+            checkpoint.IsPromisedByKernel = false;
+    }
+
     private void CheckStandbys()
     {
         if (!HasStandbys)
@@ -101,6 +111,9 @@ public sealed class DiskSchedule : ISchedule
         SimStandbys.OnOutput(output);
         if (output is MachineOutput.Publish { Event: ViewServing serving })
             _checker.OnStarted(host, serving.ViewNumber);
+        if (output is MachineOutput.AppendRedo append)
+            foreach (var (id, update) in append.Batch.Records)
+                _checker.Checkpoints[id].InRedoLog.Add(update.Sequence);
         if (output is not MachineOutput.Reply { Caller: Action<IReply> answered } reply)
             return;
         Calls++;
@@ -155,6 +168,8 @@ public sealed class DiskSchedule : ISchedule
             checkpoint.IsCreated = reply.Status == AisStatus.Ok;
             if (checkpoint is { IsCreated: true, Level: SaveLevel.Fsync })
                 checkpoint.Promised = 1;
+            if (checkpoint.IsCreated)
+                PromiseIfAlone(host, checkpoint, 1);
             if (checkpoint.IsCreated && HasStandbys)
                 _standbys.OnCreated(checkpoint);
         });
@@ -171,10 +186,25 @@ public sealed class DiskSchedule : ISchedule
             < 7 => new ContentOp.Set(new($"s{_random.Below(2)}"), data, AisTime.End),
             _ => new ContentOp.Set(section, data, AisTime.End),
         };
-        Ask(
-            host,
-            new Change(number, checkpoint.State.Incarnation, new(_random.Guid()), number, op, deadline),
-            Answered(checkpoint, () => checkpoint.State.Attributes.Flags.IsSynchronous() ? checkpoint.SequenceOf[number] : 0));
+        var isSynchronous = checkpoint.State.Attributes.Flags.IsSynchronous();
+        var answered = Answered(checkpoint, () => isSynchronous ? checkpoint.SequenceOf[number] : 0);
+        Ask(host, new Change(number, checkpoint.State.Incarnation, new(_random.Guid()), number, op, deadline), reply =>
+        {
+            answered(reply);
+            if (reply.Status == AisStatus.Ok && isSynchronous)
+                PromiseIfAlone(host, checkpoint, checkpoint.SequenceOf[number]);
+        });
+    }
+
+    /// <summary>D8: what a host answers while it has the only full replica survives a crash, unless it has an alarm.</summary>
+    private void PromiseIfAlone(SimHost host, DiskCheckpoint checkpoint, long sequence)
+    {
+        var replica = host.Machine.Replicas.Peek(checkpoint.State.Incarnation);
+        var isAlone = host.Machine.StartedView is not null && replica is { IsFull: true, IsSynchronous: true, FullHosts.Count: 1 };
+        if (!World.IsFaulty || !isAlone || checkpoint.Level != SaveLevel.Background || host.Machine.StoreFigures!.IsFailing)
+            return;
+        checkpoint.Promised = Math.Max(checkpoint.Promised, sequence);
+        checkpoint.IsPromisedByKernel = true;
     }
 
     /// <param name="promised">The update that must survive if the answer is OK.</param>
@@ -233,6 +263,10 @@ public sealed class DiskSchedule : ISchedule
     {
         foreach (var host in World.Alive.ToArray())
             World.Crash(host);
+        foreach (var disk in _stores.Disks)
+            disk.Redo.LosePower(_random);
+        foreach (var checkpoint in Saved.Where(checkpoint => checkpoint.IsPromisedByKernel))
+            checkpoint.Promised = 0;
         if (!harms || _isHarmed || World.Profile.Hosts < 2)
             return;
         _isHarmed = true;

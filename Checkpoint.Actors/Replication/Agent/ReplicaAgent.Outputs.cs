@@ -41,6 +41,10 @@ public sealed partial class ReplicaAgent
                 if (_toMap.Count >= ToMapMax || map.Message is SectionMapProtocol.Save)
                     TellMap(_clock.GetTimestamp());
                 break;
+            case MachineOutput.AppendRedo append:
+                _redo ??= new RedoThread(MapExtension.Get(Context.System).Store!.Redo!, Self);
+                _redo.Append(append.Batch);
+                break;
             case MachineOutput.Publish publish:
                 Context.System.EventStream.Publish(publish.Event);
                 break;

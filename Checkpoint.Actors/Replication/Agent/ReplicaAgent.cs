@@ -54,6 +54,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private readonly HashSet<IActorRef> _trackers = [];
     private IActorRef _addressee = ActorRefs.Nobody;
     private Metronome? _ticks;
+    private RedoThread? _redo;
     private readonly IdleMemory? _idleMemory;
     private readonly HeapCompactor? _compactor;
     private bool _isResting;
@@ -111,6 +112,7 @@ public sealed partial class ReplicaAgent : UntypedActor
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
         Context.System.EventStream.Subscribe(Self, typeof(QuarantinedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(Map.SectionMapProtocol.StoreChanged));
         _links.Begin();
         var self = Self;
 
@@ -122,6 +124,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     {
         _machine.Close();
         _ticks?.Dispose();
+        _redo?.Dispose();
         _members.Unsubscribe(Self);
         _links.Close();
     }
@@ -176,6 +179,12 @@ public sealed partial class ReplicaAgent : UntypedActor
                 break;
             case Map.SectionMapProtocol.SaveResult ended:
                 Step(new MachineInput.Stored(ended));
+                break;
+            case MachineInput.RedoAppended appended:
+                Step(appended);
+                break;
+            case Map.SectionMapProtocol.StoreChanged:
+                Step(new MachineInput.StoreChanged());
                 break;
             case Probed probed:
                 OnProbed(probed);

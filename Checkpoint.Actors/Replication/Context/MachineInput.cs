@@ -108,6 +108,13 @@ public abstract record MachineInput
     /// <summary>Answer to a <see cref="Map.SectionMapProtocol.Save"/>.</summary>
     public sealed record Stored(Map.SectionMapProtocol.SaveResult Outcome) : MachineInput;
 
+    /// <summary>Answer to a <see cref="MachineOutput.AppendRedo"/>.</summary>
+    /// <param name="Failure">Null if the kernel has the batch.</param>
+    public sealed record RedoAppended(string? Failure) : MachineInput, Akka.Event.IDeadLetterSuppression;
+
+    /// <summary>See <see cref="Map.SectionMapProtocol.StoreChanged"/>.</summary>
+    public sealed record StoreChanged : MachineInput;
+
     /// <summary>This host can run entities, so a view may take it in. Also on the EventStream.</summary>
     public sealed record ShardStarted : MachineInput
     {

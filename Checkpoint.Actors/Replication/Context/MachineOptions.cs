@@ -127,6 +127,9 @@ public sealed record MachineOptions
     /// <summary>A store that is further behind raises an alarm, even if no commit has failed.</summary>
     public long SaveLagMax { get; init; } = 10_000 * Millisecond;
 
+    /// <summary>How long commits wait for an append to the redo log. It is less than the usual timeouts of clients.</summary>
+    public long RedoPatience { get; init; } = 3_000 * Millisecond;
+
     /// <summary>Between two looks for expired sections.</summary>
     public long ExpiryInterval { get; init; } = 50 * Millisecond;
 

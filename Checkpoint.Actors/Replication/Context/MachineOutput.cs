@@ -39,6 +39,9 @@ public abstract record MachineOutput
     /// <summary>A <see cref="SectionMapProtocol"/> message for this host's section map.</summary>
     public sealed record Map(object Message) : MachineOutput;
 
+    /// <summary>Append this to the store's redo log, on another thread. Answer: RedoAppended. At most one is outstanding.</summary>
+    public sealed record AppendRedo(Store.RedoBatch Batch) : MachineOutput;
+
     /// <summary>For the EventStream: <see cref="ReplicaAgentProtocol.ViewServing"/>, <see cref="ReplicaAgentProtocol.HoldsAll"/>, <see cref="ReplicaAgentProtocol.LeftOut"/> or <see cref="ReplicaAgentProtocol.Ordering"/>.</summary>
     public sealed record Publish(object Event) : MachineOutput;
 

@@ -49,6 +49,7 @@ public sealed partial class HostMachine
     private void OnStoodStill(long duration)
     {
         _heartbeats.StoodStill(duration);
+        _saver?.Redo.OnStoodStill();
         if (duration > _context.Options.Detection / 2)
             _verdicts.OnOutage();
     }

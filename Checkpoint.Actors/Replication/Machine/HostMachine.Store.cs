@@ -24,12 +24,13 @@ public sealed partial class HostMachine
     private bool IsOutsider => _keeper is { Current: null, Latest: { } view } && _loaded.Metadata is { WrittenInView: 0 }
         && !view.Hosts.Any(host => host.Address == _context.Self.Address);
 
-    private SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver && !_context.IsStoreUnused
+    /// <summary>Internal, because the simulation checks it.</summary>
+    internal SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver && !_context.IsStoreUnused
         ? new(
             saver.Size.Checkpoints,
             saver.Size.Bytes,
             saver.Lag,
-            IsFailing: saver.Failure is not null || saver.Lag > _context.Options.SaveLagMax,
+            IsFailing: (saver.Failure ?? saver.Redo.Failure) is not null || saver.Lag > _context.Options.SaveLagMax,
             MissingStores.Length)
         : null;
 
@@ -85,7 +86,8 @@ public sealed partial class HostMachine
     private Alarm? StoreFailing() => StoreFigures is { IsFailing: true } figures
         ? new(
             Alarm.StoreFailing,
-            string.Create(CultureInfo.InvariantCulture, $"the store is {figures.Lag / (double)AisTime.NanosecondsPerSecond:0.0} s behind: {_saver!.Failure ?? "the disk is too slow, or hangs"}"),
+            string.Create(CultureInfo.InvariantCulture, $"the store is {figures.Lag / (double)AisTime.NanosecondsPerSecond:0.0} s behind: ")
+                + (_saver!.Failure ?? _saver.Redo.Failure ?? "the disk is too slow, or hangs"),
             "make room on its disk, or repair it. Until then do not stop all hosts: the newest content is only in memory",
             [])
         {

@@ -90,7 +90,7 @@ public sealed partial class HostMachine
         _loaded = new LoadedStore(store);
         _recovery = new ViewStart(_context, _keeper, _heartbeats, _replicas, _fills, _loaded) { Started = OnStarted };
         _barriers = new Barriers(_context, _keeper, _recovery, _replicas);
-        _saver = store is null ? null : new Saver(_context, _keeper, _replicas, _recovery, _loaded, _barriers);
+        _saver = store is null ? null : new Saver(_context, _keeper, _replicas, _recovery, _loaded, _barriers, store.Redo);
         _quota = new Quota(_context, _keeper, _heartbeats, _replicas, _updates);
         _requests = new Requests(_context);
         _limitRefusals = new LimitRefusals(_context, _keeper, _replicas);
@@ -190,6 +190,12 @@ public sealed partial class HostMachine
                 break;
             case MachineInput.Stored stored:
                 _saver!.OnResult(stored.Outcome);
+                break;
+            case MachineInput.RedoAppended appended:
+                _saver!.Redo.OnAppended(appended.Failure);
+                break;
+            case MachineInput.StoreChanged:
+                _saver!.OnStoreChanged();
                 break;
             case MachineInput.Backlogs backlogs:
                 _context.Backlogs.Add(backlogs.ByHost);

@@ -14,14 +14,16 @@ namespace Checkpoint.Actors.Replication;
 /// </code>
 /// </summary>
 internal sealed class Saver(
-    MachineContext context, ViewKeeper keeper, Replicas replicas, ViewStart recovery, LoadedStore loaded, Barriers barriers) : IReplicaSaver
+    MachineContext context, ViewKeeper keeper, Replicas replicas, ViewStart recovery, LoadedStore loaded, Barriers barriers,
+    RedoReplay replay) : IReplicaSaver
 {
     /// <summary>Replicas with changes that are in no batch yet, and when the oldest of those changes was applied.</summary>
     private readonly Dictionary<Replica, long> _dirty = [];
 
     /// <summary>Changes that were captured between two large updates, for the next batch.</summary>
     private readonly Dictionary<Replica, Capture> _staged = [];
-    private readonly HashSet<IncarnationId> _deleted = [];
+    private readonly HashSet<IncarnationId> _deleted = [.. replay.Deleted];
+    private readonly RedoFileList _redoFiles = new(replicas, replay);
 
     /// <summary>The replicas that have change rows in the store, with the parts that need the oldest of them.</summary>
     private readonly Dictionary<Replica, IReadOnlyList<int>> _oldestParts = [];
@@ -46,6 +48,8 @@ internal sealed class Saver(
     /// <summary>Why the last batch failed; null if it succeeded.</summary>
     public string? Failure { get; private set; }
 
+    public RedoQueue Redo => field ??= new(context, keeper, _redoFiles);
+
     /// <summary>As of the last commit.</summary>
     public (int Checkpoints, long Bytes) Size { get; private set; } = (loaded.Ids.Count(), 0);
 
@@ -64,8 +68,19 @@ internal sealed class Saver(
             _staged.Add(replica, capture);
     }
 
+    public long SurvivesKillUpTo(Replica replica)
+    {
+        var sequence = Redo.Take(replica);
+        if (Redo.LacksBase(replica))
+            Flush();
+        return sequence;
+    }
+
     public void OnTableLost(Replica replica)
     {
+        Redo.OnTableLost(replica);
+        if (replica.IsSetAside)
+            _redoFiles.Forget(replica.Id);
         _dirty.Remove(replica);
         _waiting.Remove(replica);
         _oldestParts.Remove(replica);
@@ -137,6 +152,13 @@ internal sealed class Saver(
     /// <summary>The next batch does not wait for the interval.</summary>
     public void Flush() => _nextAt = long.MinValue;
 
+    /// <summary>The next commit finds the damage, and the store is then written again from memory.</summary>
+    public void OnStoreChanged()
+    {
+        _mustCommit = true;
+        Flush();
+    }
+
     /// <summary>For a host on probation: commits the unchanged header, unless a commit is in flight.</summary>
     /// <returns>False if the last commit has failed, or the one in flight hangs.</returns>
     public bool TestWrite()
@@ -163,9 +185,10 @@ internal sealed class Saver(
     /// <summary>Called at the end of every step, so that a batch has all updates of the step.</summary>
     public void Proceed()
     {
+        Redo.Proceed();
         if (_inFlight is not null)
             return;
-        if (context.Now >= _nextAt || (_stops.Count > 0 && Failure is null))
+        if (context.Now >= _nextAt || ((_stops.Count > 0 || _redoFiles.IsOpenFileFull) && Failure is null))
             SubmitAll();
         else if (Failure is null && (_waiting.Count > 0 || _hasStoredDeletion))
             Submit(CaptureEach([.. _waiting.Keys]), loaded.Metadata!);
@@ -175,30 +198,10 @@ internal sealed class Saver(
 
     public void OnResult(SectionMapProtocol.SaveResult outcome)
     {
-        var (batch, captures, _) = _inFlight!.Value;
-        _inFlight = null;
-        captures.RemoveAll(capture => capture.Replica.Saving != capture.Saving); // Its table has been lost since.
-        _needsRewrite = outcome.NeedsRewrite || (_needsRewrite && outcome.Failure is not null);
-        _mustCommit |= outcome.IsShrinking && _stops.Count == 0;
-        if (outcome.Failure is { } failure)
-        {
-            OnFailed(batch, captures, failure);
-            return;
-        }
-
-        (loaded.Metadata, Size) = (batch.Metadata, (outcome.Checkpoints, outcome.Bytes));
-        if (Failure is not null && (batch.Checkpoints.Count > 0 || _dirty.Count == 0))
-        {
-            Failure = null;
-            context.Log(MachineOutput.LogLevel.Info, "The store is writable again.");
-        }
-
-        foreach (var capture in captures)
-        {
-            PlanRewrites(capture, outcome.Rewrites.GetValueOrDefault(capture.Replica.Id));
-            (capture.Saving.Committed, capture.Saving.AwaitsFirstWrite) = (capture.Delta.Sequence, false);
-            NotifyWaiting(capture.Replica, capture.Delta.Sequence);
-        }
+        TakeResult(outcome);
+        Redo.OnStored(isFailing: Failure is not null);
+        if (Redo.Failure is not null)
+            Redo.Retry(Lag);
     }
 
     /// <summary>Drops the changes that wait for the next batch.</summary>
@@ -215,8 +218,38 @@ internal sealed class Saver(
             part.Dispose();
     }
 
+    private void TakeResult(SectionMapProtocol.SaveResult outcome)
+    {
+        var (batch, captures, _) = _inFlight!.Value;
+        _inFlight = null;
+        captures.RemoveAll(capture => capture.Replica.Saving != capture.Saving); // Its table has been lost since.
+        _needsRewrite = outcome.NeedsRewrite || (_needsRewrite && outcome.Failure is not null);
+        _mustCommit |= outcome.IsShrinking && _stops.Count == 0;
+        if (outcome.Failure is { } failure)
+        {
+            OnFailed(batch, captures, failure);
+            return;
+        }
+
+        (loaded.Metadata, Size) = (batch.Metadata, (outcome.Checkpoints, outcome.Bytes));
+        _redoFiles.OnCommitted(batch);
+        if (Failure is not null && (batch.Checkpoints.Count > 0 || _dirty.Count == 0))
+        {
+            Failure = null;
+            context.Log(MachineOutput.LogLevel.Info, "The store is writable again.");
+        }
+
+        foreach (var capture in captures)
+        {
+            PlanRewrites(capture, outcome.Rewrites.GetValueOrDefault(capture.Replica.Id));
+            (capture.Saving.Committed, capture.Saving.AwaitsFirstWrite) = (capture.Delta.Sequence, false);
+            NotifyWaiting(capture.Replica, capture.Delta.Sequence);
+        }
+    }
+
     private void Delete(IncarnationId id)
     {
+        _redoFiles.Forget(id);
         loaded.Remove(id);
         _deleted.Add(id);
     }
@@ -227,6 +260,8 @@ internal sealed class Saver(
         if (keeper.Current is null)
             return;
 
+        _redoFiles.Rotate();
+        _mustCommit |= Redo.Failure is not null && _stops.Count == 0; // A commit shows when the disk works again.
         if (_needsRewrite)
         {
             SubmitRewrite();
@@ -311,6 +346,8 @@ internal sealed class Saver(
     {
         if (metadata.WrittenInView < _view)
             metadata = metadata with { WrittenInView = _view };
+        var firstRedoFile = _redoFiles.FirstNeeded;
+        _mustCommit |= firstRedoFile > _redoFiles.First;
         if (captures.Count == 0 && _deleted.Count == 0 && metadata == loaded.Metadata && Failure is null && !_mustCommit)
             return;
         var view = keeper.Current ?? keeper.Latest!;
@@ -318,6 +355,7 @@ internal sealed class Saver(
         {
             IsRewrite = _needsRewrite,
             IsTest = isTest,
+            FirstRedoFile = firstRedoFile,
         };
         _mustCommit = false;
         _hasStoredDeletion = false;

@@ -98,7 +98,7 @@ internal sealed class Orderer
             foreach (var peer in Peers)
                 if (peer.Acked < _replica.Log.End || peer.MarkAcked < _replica.Mark || peer.Fill is not null)
                     return false;
-            return true;
+            return _replica.StableTo >= _replica.Log.End;
         }
     }
 
@@ -155,7 +155,7 @@ internal sealed class Orderer
     /// <summary>Applies what is stable by now. Apart from <see cref="Order"/>, so that a caller can be put on the list of waiters in between.</summary>
     public void Settle()
     {
-        var stable = _replica.Log.End;
+        var stable = _replicas.SurvivesKillUpTo(_replica);
         foreach (var peer in Peers)
             if (peer.IsFull && peer.Acked < stable)
                 stable = peer.Acked;

@@ -332,6 +332,6 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             replicas.Busy.Add(replica);
         }
 
-        replicas.Advance(replica, stable);
+        replicas.Advance(replica, Math.Min(stable, replicas.SurvivesKillUpTo(replica)));
     }
 }

@@ -1,5 +1,6 @@
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Memory;
+using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -352,15 +353,6 @@ internal sealed class Replica(IncarnationState state)
             case LogBody.Noted:
             case LogBody.Compare:
                 break;
-            case LogBody.Retention retention:
-                State = State with { RetentionDuration = retention.Duration };
-                break;
-            case LogBody.Raised raised:
-                State = State with { Raised = State.Limits.Max(raised.Limits) };
-                break;
-            case LogBody.Unlinked:
-                State = State with { Unlinked = true };
-                break;
             case LogBody.ReplicaAdded added:
                 if (!State.Replicas.Contains(added.Host))
                     State = State with { Replicas = [.. State.Replicas, added.Host] };
@@ -376,7 +368,9 @@ internal sealed class Replica(IncarnationState state)
                 State = State.After(over);
                 break;
             default:
-                throw new InvalidOperationException($"No rule takes in {entry.Body.GetType().Name}.");
+                State = State.WithStored(entry.Body)
+                    ?? throw new InvalidOperationException($"No rule takes in {entry.Body.GetType().Name}.");
+                break;
         }
     }
 }

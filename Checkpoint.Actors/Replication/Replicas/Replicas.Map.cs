@@ -37,6 +37,12 @@ internal sealed partial class Replicas
                 TellMap(replica);
     }
 
+    /// <summary>D8: the last update of the log that outlives this process, if it is committed.</summary>
+    public long SurvivesKillUpTo(Replica replica) =>
+        replica is { Orderer: not null, FullHosts.Count: 1 } && SaverOf(replica) is { } saver
+            ? saver.SurvivesKillUpTo(replica)
+            : replica.Log.End;
+
     private IReplicaSaver? SaverOf(Replica replica) => replica.IsSaved ? Saver : null;
 
     private void CheckLevel(Replica replica)

@@ -235,6 +235,8 @@ internal sealed class Changes(
             change.Answer(new(AisStatus.Timeout, $"{change.Peer} has not reported its outcome"));
         else if (change.Seen is { } entry ? replica.AcknowledgesAtCommit && replica.Mark < entry.Sequence : replica.Log.End < Math.Max(replica.StartEnd, replica.Tenure))
             return false;
+        else if (change.Seen?.Sequence > replicas.SurvivesKillUpTo(replica))
+            return false;
         else if (change.Seen is { } done)
             Acknowledge(replica, change, done);
         else if (replica.Outgoing.IsPassedOver(change))

@@ -8,4 +8,10 @@ public static class ProtocolFor
 {
     /// <summary>An unset <c>checkpoint.store.level</c> means background. In 0.9 it means memory.</summary>
     public const int DefaultStores = 11;
+
+    /// <summary>A store's redo log, and format 5 of its header.</summary>
+    internal const int RedoLog = 11;
+
+    /// <summary>The file that tells a store's directory from a copy of it.</summary>
+    internal const int StoreOrigin = 11;
 }

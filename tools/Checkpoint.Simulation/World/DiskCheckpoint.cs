@@ -18,6 +18,9 @@ internal sealed class DiskCheckpoint(IncarnationState state, SaveLevel level)
     /// <summary>For the first sequence of each branch, the sequence that it was restored from.</summary>
     public Dictionary<long, long> Bases { get; } = [];
 
+    /// <summary>The updates that a host has put into its redo log. A crash may come before any host has applied them.</summary>
+    public HashSet<long> InRedoLog { get; } = [];
+
     public Dictionary<ulong, long> SequenceOf { get; } = [];
 
     /// <summary>The highest sequence that was applied anywhere.</summary>
@@ -25,6 +28,9 @@ internal sealed class DiskCheckpoint(IncarnationState state, SaveLevel level)
 
     /// <summary>The update that no restore may lose; 0: the checkpoint may be lost.</summary>
     public long Promised { get; set; }
+
+    /// <summary>The promised update was answered by a host without another full replica, so only a power cut may lose it.</summary>
+    public bool IsPromisedByKernel { get; set; }
 
     public bool IsCreated { get; set; }
 

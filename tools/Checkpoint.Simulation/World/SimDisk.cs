@@ -9,6 +9,8 @@ public sealed class SimDisk : IStoreRows
 
     public SortedDictionary<long, byte[]> Rows { get; set; } = [];
 
+    public SimRedoFiles Redo => field ??= new(this);
+
     public bool IsFull { get; set; }
 
     /// <summary>Commits fail until the rows are replaced.</summary>

@@ -30,7 +30,11 @@ public sealed class SimStores(SimWorld world)
     public Action<int, IncarnationId> Deleted { get; set; } = (_, _) => { };
 
     /// <summary>Before that host's next start its disk gets these rows.</summary>
-    public void Replace(int slot, SortedDictionary<long, byte[]> rows) => _harms[slot] = disk => disk.Rows = rows;
+    public void Replace(int slot, SortedDictionary<long, byte[]> rows) => _harms[slot] = disk =>
+    {
+        disk.Rows = rows;
+        disk.Redo.Clear();
+    };
 
     /// <summary>Before that host's next start a row gets a wrong bit, or is lost.</summary>
     public void Damage(int slot) => _harms[slot] = disk =>
@@ -78,6 +82,27 @@ public sealed class SimStores(SimWorld world)
         world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(result)));
     });
 
+    /// <summary>The kernel may get a batch whose answer the host does not live to see.</summary>
+    public void Append(SimHost host, RedoBatch batch) => world.At(Delay() / 4, () =>
+    {
+        var failure = host.IsAlive ? TryAppend(_stores[host.Slot], batch) : null;
+        world.At(Delay() / 8, () => world.Step(host, new MachineInput.RedoAppended(failure)));
+    });
+
+    /// <returns>Null on success.</returns>
+    public static string? TryAppend(ContentStore store, RedoBatch batch)
+    {
+        try
+        {
+            store.Redo!.Append(batch);
+            return null;
+        }
+        catch (IOException e)
+        {
+            return e.Message;
+        }
+    }
+
     private long Delay() => (world.IsFaulty && world.Random.Chance(0.1) ? world.Random.Between(50, 900) : world.Random.Between(1, 10)) * Millisecond;
 
     private SectionMapProtocol.SaveResult TryCommit(int slot, WriteBatch batch)
@@ -85,6 +110,7 @@ public sealed class SimStores(SimWorld world)
         try
         {
             var rewrites = _stores[slot].Commit(batch);
+            Disks[slot].Redo.DeleteBefore(batch.FirstRedoFile);
             CompleteInView[slot] = batch.Metadata.CompleteInView;
             foreach (var id in batch.Deleted)
                 Deleted(slot, id);
@@ -100,7 +126,7 @@ public sealed class SimStores(SimWorld world)
     {
         try
         {
-            var contents = (_stores[slot] = new(Disks[slot])).Load(SimMap.NewMemory());
+            var contents = (_stores[slot] = new(Disks[slot], Disks[slot].Redo)).Load(SimMap.NewMemory());
             if (isDamaged)
                 world.Checker.Fail("D3", $"the damage of disk {slot} is not noticed");
             return contents;
@@ -110,7 +136,8 @@ public sealed class SimStores(SimWorld world)
             if (!isDamaged)
                 world.Checker.Fail("D3", $"disk {slot} counts as damaged: {e.Message}");
             Disks[slot].Rows = [];
-            _stores[slot] = new(Disks[slot]);
+            Disks[slot].Redo.Clear();
+            _stores[slot] = new(Disks[slot], Disks[slot].Redo);
             return null;
         }
     }

@@ -346,6 +346,10 @@ public sealed partial class SimWorld
             case MachineOutput.Map { Message: Actors.Map.SectionMapProtocol.Save save }:
                 Stores!.Commit(host, save.Changes);
                 break;
+            case MachineOutput.AppendRedo append:
+                Stores!.Append(host, append.Batch);
+                Told(host, output);
+                break;
             case MachineOutput.Map map:
                 _map.Take(host, map.Message);
                 break;

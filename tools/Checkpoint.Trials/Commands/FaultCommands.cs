@@ -64,6 +64,15 @@ internal static class FaultCommands
             SetUpFaults,
             options => options.Has("store") ? new StoreFaultTrial(options) : new FaultTrial(options)),
         new(
+            "lone",
+            """
+            Kills the only host of a cluster while C, .NET and Redis clients write, and starts it again.
+            No answered write may be lost, and no lock may be given twice.
+            """,
+            [Number("kills", 200, "The number of kills")],
+            _ => [BuildHost, BuildWriter],
+            options => new LoneHostTrial(options)),
+        new(
             "soak",
             $"""
             Runs three supervised hosts for a long time, with a kill or a sick host every few minutes (needs the same as "sick").

@@ -1,0 +1,78 @@
+using Checkpoint.Actors.Store;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <summary>Which updates the files of the <see cref="RedoLog"/> have, and so which files the store still needs.</summary>
+internal sealed class RedoFileList
+{
+    /// <summary>A file of this size makes the store commit before its interval is over.</summary>
+    private const long FileBytesMax = 64 << 20;
+
+    private readonly Replicas _replicas;
+
+    /// <summary>The last one takes the appends. The first entry stands for all files of earlier runs.</summary>
+    private readonly List<RedoFile> _files = [];
+    private RedoFile? _appending;
+
+    public RedoFileList(Replicas replicas, RedoReplay replay)
+    {
+        _replicas = replicas;
+        if (replay.NextFile > replay.FirstFile)
+            _files.Add(new(replay.FirstFile, new(replay.Replayed)));
+        _files.Add(new(replay.NextFile, []));
+    }
+
+    /// <summary>The first file that the store's header names.</summary>
+    public long First => _files[0].Number;
+
+    public bool IsAppending => _appending is not null;
+
+    public bool IsOpenFileFull => _files[^1].Bytes >= FileBytesMax;
+
+    /// <summary>The first file that is needed once the store has committed all that the replicas have submitted.</summary>
+    public long FirstNeeded => _files.First(file => file == _files[^1] || file == _appending || file.Last.Any(IsUnsaved)).Number;
+
+    public RedoBatch BeginAppend(IReadOnlyList<RedoRecord> records)
+    {
+        _appending = _files[^1];
+        foreach (var (id, update) in records)
+        {
+            _appending.Bytes += update.Bytes;
+            if (_replicas.Peek(id) is { IsSetAside: false })
+                _appending.Last[id] = update.Sequence;
+        }
+
+        return new(_appending.Number, records);
+    }
+
+    public void EndAppend() => _appending = null;
+
+    /// <summary>Later updates go into a new file, so that the present one can be deleted.</summary>
+    public void Rotate()
+    {
+        if (_files[^1].Bytes > 0)
+            _files.Add(new(_files[^1].Number + 1, []));
+    }
+
+    /// <summary>The store will never get these updates.</summary>
+    public void Forget(IncarnationId id)
+    {
+        foreach (var file in _files)
+            file.Last.Remove(id);
+    }
+
+    public void OnCommitted(WriteBatch batch) => _files.RemoveAll(file => file.Number < batch.FirstRedoFile);
+
+    private bool IsUnsaved(KeyValuePair<IncarnationId, long> last) => (_replicas.Peek(last.Key)?.Saving?.Submitted ?? -1) < last.Value;
+
+    private sealed class RedoFile(long number, Dictionary<IncarnationId, long> last)
+    {
+        public long Number => number;
+
+        /// <summary>The sequence of each checkpoint's last update in this file.</summary>
+        public Dictionary<IncarnationId, long> Last => last;
+
+        public long Bytes { get; set; }
+    }
+}

@@ -1,0 +1,168 @@
+using Checkpoint.Actors.Store;
+using Checkpoint.Actors.Views;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <summary>
+/// D8: where no other host has a full replica, the kernel takes the place of one. An update is committed once it is in the
+/// <see cref="RedoLog"/>, and the log reaches back to what the store has. One batch is in flight at a time, so batches grow with the load.
+/// <code>
+///   store (.. Base)  |  redo log (.. Written)  |  queued or in flight (.. Queued)
+/// </code>
+/// A disk that fails or hangs must not stop the service. Commits then go on without the log, and <see cref="Failure"/> raises an alarm.
+/// </summary>
+internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoFileList files)
+{
+    private readonly Dictionary<Replica, Progress> _progress = [];
+    private readonly HashSet<Replica> _waiting = [];
+    private List<RedoRecord> _queued = [];
+
+    /// <summary>The replicas that have queued updates.</summary>
+    private readonly HashSet<Progress> _advanced = [];
+
+    /// <summary>How far the batch in flight takes each replica.</summary>
+    private readonly List<(Progress Progress, long Sequence)> _inFlight = [];
+    private long _appendedAt;
+    private long _awakeSince = long.MinValue;
+    private long _retryAt;
+    private bool _isStoreFailing;
+
+    /// <summary>Why commits do not wait for the log, although the store reports no error; null if they do.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>Queues the updates of a replica that has no other full one.</summary>
+    /// <returns>The last update that may be committed.</returns>
+    public long Take(Replica replica)
+    {
+        if (!Covers(replica))
+            return replica.Log.End;
+        if (!_progress.TryGetValue(replica, out var progress) || progress.Queued < replica.Mark)
+            _progress[replica] = progress = new(replica.Mark, context.Now);
+        if (progress.Queued < replica.Log.End)
+            _advanced.Add(progress);
+        for (; progress.Queued < replica.Log.End; progress.Queued++)
+            _queued.Add(new(replica.Id, replica.Log[progress.Queued + 1]));
+
+        var saved = Math.Max(0, replica.Saving?.Committed ?? 0);
+        var safe = saved >= progress.Base ? Math.Max(saved, progress.Written) : saved;
+        if (safe >= replica.Log.End)
+            return replica.Log.End;
+        _waiting.Add(replica);
+        if (WhyGiveUp(progress, saved) is not { } why)
+            return safe;
+        Fail(why);
+        return replica.Log.End;
+    }
+
+    /// <summary>Whether the replica's updates wait for a commit of the store that has not begun.</summary>
+    public bool LacksBase(Replica replica) =>
+        _progress.TryGetValue(replica, out var progress) && progress.Base > Math.Max(0, replica.Saving?.Submitted ?? 0);
+
+    public void OnTableLost(Replica replica)
+    {
+        _progress.Remove(replica);
+        _waiting.Remove(replica);
+    }
+
+    /// <summary>The time in which the whole process was paused says nothing about the disk.</summary>
+    public void OnStoodStill() => _awakeSince = context.Now;
+
+    /// <summary>Called at the end of every step.</summary>
+    public void Proceed()
+    {
+        if (files.IsAppending || _queued.Count == 0)
+            return;
+        _inFlight.AddRange(_advanced.Select(progress => (progress, progress.Queued)));
+        _advanced.Clear();
+        _appendedAt = context.Now;
+        context.Out(new MachineOutput.AppendRedo(files.BeginAppend(_queued)));
+        _queued = [];
+    }
+
+    public void OnAppended(string? failure)
+    {
+        files.EndAppend();
+        if (failure is not null)
+            Fail(failure);
+        foreach (var (progress, sequence) in _inFlight)
+            progress.Written = sequence;
+        _inFlight.Clear();
+        Settle();
+    }
+
+    /// <summary>A store that fails needs all the room on its disk, and may have lost what the log builds on.</summary>
+    public void OnStored(bool isFailing)
+    {
+        _isStoreFailing = isFailing;
+        if (isFailing)
+            Reset();
+        Settle();
+        foreach (var (replica, progress) in _progress)
+            if (replica.Saving?.Committed >= progress.Queued && !_waiting.Contains(replica))
+                _progress.Remove(replica);
+    }
+
+    /// <param name="storeLag">Commits would stall again behind a store that lags.</param>
+    public void Retry(long storeLag)
+    {
+        if (context.Now < _retryAt || files.IsAppending || storeLag > context.Options.RedoPatience)
+            return;
+        Failure = null;
+        context.Log(MachineOutput.LogLevel.Info, "Writes wait for the store's redo log again.");
+    }
+
+    private bool Covers(Replica replica) =>
+        replica is { State.Level: SaveLevel.Background, IsSynchronous: true, IsSetAside: false }
+        && keeper.Current?.Protocol >= ProtocolFor.RedoLog && Failure is null && !_isStoreFailing;
+
+    /// <summary>The store's commit may have to write a whole checkpoint, so it gets more time than an append.</summary>
+    private string? WhyGiveUp(Progress progress, long saved)
+    {
+        var isAppendLate = files.IsAppending && context.Now - Math.Max(_appendedAt, _awakeSince) > context.Options.RedoPatience;
+        var isBaseLate = saved < progress.Base && context.Now - Math.Max(progress.Since, _awakeSince) > context.Options.SaveLagMax;
+        return isAppendLate || isBaseLate ? "the disk is too slow, or hangs" : null;
+    }
+
+    private void Fail(string why)
+    {
+        if (Failure is null)
+            context.Log(MachineOutput.LogLevel.Warning, $"The store's redo log cannot be written: {why}. The host serves from memory.");
+        Failure = why;
+        _retryAt = context.Now + context.Options.RedoPatience;
+        Reset();
+    }
+
+    /// <summary>The log has a gap from here on, and its file may end in a torn record. The primaries go on at their next tick.</summary>
+    private void Reset()
+    {
+        _progress.Clear();
+        _waiting.Clear();
+        _queued.Clear();
+        _advanced.Clear();
+        files.Rotate();
+    }
+
+    private void Settle()
+    {
+        foreach (var replica in _waiting.ToArray())
+        {
+            // A replica that still waits after this adds itself again.
+            _waiting.Remove(replica);
+            replica.Orderer?.Settle();
+        }
+    }
+
+    /// <param name="first">The update after which the log begins.</param>
+    private sealed class Progress(long first, long since)
+    {
+        /// <summary>The store must have this update, or the log is of no use. It is 0 if the log has the checkpoint's creation.</summary>
+        public long Base { get; } = first;
+
+        public long Since { get; } = since;
+
+        public long Written { get; set; } = first;
+
+        public long Queued { get; set; } = first;
+    }
+}

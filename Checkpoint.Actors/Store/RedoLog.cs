@@ -1,0 +1,71 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Store;
+
+/// <summary>
+/// The updates that no other host has, until the store has committed them (docs/WIRE.md, "The redo log"). The files are never synced,
+/// so they outlive the process, but a power cut may end each of them anywhere. One thread appends.
+/// </summary>
+public sealed class RedoLog(IRedoFiles files)
+{
+    /// <summary>A buffer of this size is written at once, and is not kept.</summary>
+    private const int BufferBytesMax = 1 << 20;
+
+    private WireWriter _buffer = new();
+
+    /// <inheritdoc cref="IRedoFiles.Append"/>
+    public void Append(RedoBatch batch)
+    {
+        _buffer.Clear();
+        foreach (var record in batch.Records)
+        {
+            Write(_buffer, record, batch.File);
+            if (_buffer.Length < BufferBytesMax)
+                continue;
+            var full = _buffer;
+            _buffer = new();
+            files.Append(batch.File, full.Written.Span);
+        }
+
+        files.Append(batch.File, _buffer.Written.Span);
+    }
+
+    /// <returns>The records up to the first one that is incomplete or damaged.</returns>
+    internal IEnumerable<RedoRecord> Read(long file)
+    {
+        using var stream = files.Read(file);
+        var end = stream.Length;
+        var head = new byte[sizeof(uint)];
+        while (stream.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) == head.Length)
+        {
+            var length = BinaryPrimitives.ReadUInt32LittleEndian(head);
+            if (length > Math.Min(end - stream.Position, Array.MaxLength) - sizeof(ulong))
+                yield break;
+            var bytes = new byte[length + sizeof(ulong)];
+            stream.ReadExactly(bytes);
+            var body = bytes.AsMemory(0, (int)length);
+            if (BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(body.Length)) != XxHash3.HashToUInt64(body.Span, file))
+                yield break;
+            yield return Decode(body);
+        }
+    }
+
+    private static void Write(WireWriter to, RedoRecord record, long file)
+    {
+        var head = to.Length;
+        to.U32(0);
+        var start = to.Length;
+        to.Incarnation(record.Incarnation);
+        LogEntryCodec.Write(to, record.Update);
+        to.PatchU32(head, (uint)(to.Length - start));
+        to.U64(XxHash3.HashToUInt64(to.Written.Span[start..], file));
+    }
+
+    private static RedoRecord Decode(ReadOnlyMemory<byte> body)
+    {
+        var from = new WireReader(body);
+        return new(from.Incarnation(), LogEntryCodec.Read(ref from));
+    }
+}
