@@ -60,6 +60,10 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         if (!attributes.Flags.IsSynchronous())
             return new(AisStatus.BadOperation, "a conditional change needs a checkpoint with WR_ALL_REPLICAS: elsewhere a failover can lose the update that the position names");
         var id = conditional.Id;
+        if (conditional.Since is { } since)
+            return (id.IsDefault ? sections.MayHaveCreatedAfter(since) : sections.MayHaveExistedAfter(id, since))
+                ? new(AisStatus.FailedOperation, $"a section may have been created after update {since}: nothing was done")
+                : null;
         if (conditional.Sequence == SectionCondition.Absent)
             return sections.Outline(id) is null ? null : new(AisStatus.FailedOperation, $"section {id} exists: nothing was done");
         if (sections.Outline(id) is not { } outline)

@@ -145,6 +145,14 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
         return due.Count == 0 ? null : new(due, wallTime);
     }
 
+    /// <summary>False only if the section is known to be absent from that update on, up to the last pending change.</summary>
+    internal bool MayHaveExistedAfter(SectionId id, long sequence) =>
+        Outline(id) is not null || Overlay(id)?.Last > sequence || table.LastDeletionOf(id) > sequence;
+
+    /// <summary>False only if no later update, pending or applied, creates a section.</summary>
+    internal bool MayHaveCreatedAfter(long sequence) =>
+        table.LastCreation > sequence || _changes.Any(change => change.Sequence > sequence && Creates(change.Op));
+
     /// <summary>Null when no pending change touches the section.</summary>
     internal SectionOverlay? Overlay(SectionId id) => Overlays.GetValueOrDefault(id);
 
@@ -166,6 +174,9 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
             .Distinct()
             .Take(ContentLimits.EphemeralAtOnceMax),
     ];
+
+    private static bool Creates(ContentOp op) =>
+        op is ContentOp.CreateSection || (op is ContentOp.Transaction transaction && transaction.Changes.Any(Creates));
 
     private bool IsLong(ContentOp op) => ContentWork.ElementsOf(op) > elementsMax;
 

@@ -32,29 +32,38 @@ internal static class SectionScan
         return page.Written;
     }
 
+    /// <returns>The number of the part at which the cursor stands, and the cursor behind that part.</returns>
+    public static (int Number, uint Next) PartAt(uint cursor, int partCount)
+    {
+        var number = RecordHashTable.NumberOf(Reverse(cursor), partCount);
+
+        // The ranges of a table have two sizes, so the next part begins after one or two of the smaller size.
+        var step = (1L << 32) / System.Numerics.BitOperations.RoundUpToPowerOf2((uint)partCount);
+        var next = (cursor / step * step) + step;
+        if (next <= uint.MaxValue && RecordHashTable.NumberOf(Reverse((uint)next), partCount) == number)
+            next += step;
+        return (number, unchecked((uint)next));
+    }
+
+    /// <summary>Whether the record is the header of a section that does not lie before the cursor.</summary>
+    public static bool IsListed(PageRecord record, uint cursor) => record.Page == PageRecord.Header && Reverse(record.Hash) >= cursor;
+
     /// <returns>The next cursor.</returns>
     private static uint ListPart(SectionTable table, uint cursor, WireWriter page, out int records)
     {
         var parts = table.Records.Parts;
-        var number = RecordHashTable.NumberOf(Reverse(cursor), parts.Count);
-
-        // The ranges of a table have two sizes, so the next part begins after one or two of the smaller size.
-        var step = (1L << 32) / System.Numerics.BitOperations.RoundUpToPowerOf2((uint)parts.Count);
-        var next = (cursor / step * step) + step;
-        if (next <= uint.MaxValue && RecordHashTable.NumberOf(Reverse((uint)next), parts.Count) == number)
-            next += step;
-
+        var (number, next) = PartAt(cursor, parts.Count);
         records = parts[number].Count;
         foreach (var record in parts[number].Records)
         {
-            if (record.Page != PageRecord.Header || Reverse(record.Hash) < cursor)
+            if (!IsListed(record, cursor))
                 continue;
             page.U16((ushort)record.Id.Length);
             page.Raw(record.Id);
             SectionHeader.Read(record.Value).Facts.Write(page);
         }
 
-        return unchecked((uint)next);
+        return next;
     }
 
     private static uint Reverse(uint bits)

@@ -9,13 +9,27 @@ internal sealed class SectionSnapshot : ISectionSnapshot
     private readonly Dictionary<int, PartSnapshot> _parts = [];
     private readonly int _partCount;
 
-    public SectionSnapshot(SectionTable table, IReadOnlyCollection<SectionId> ids)
+    /// <param name="ids">Null for all sections.</param>
+    public SectionSnapshot(SectionTable table, IReadOnlyCollection<SectionId>? ids)
     {
+        Sequence = table.Sequence;
         _partCount = table.Records.Parts.Count;
-        var needsAll = ids.Count >= _partCount || ids.Sum(id => (long)PagesOf(table, id)) >= _partCount;
-        var numbers = needsAll ? Enumerable.Range(0, _partCount) : ids.SelectMany(id => PartsOf(table, id)).Distinct();
+        var needsAll = ids is null || ids.Count >= _partCount || ids.Sum(id => (long)PagesOf(table, id)) >= _partCount;
+        var numbers = needsAll ? Enumerable.Range(0, _partCount) : ids!.SelectMany(id => PartsOf(table, id)).Distinct();
         foreach (var number in numbers)
             _parts[number] = table.Records.Parts[number].Snapshot();
+    }
+
+    public long Sequence { get; }
+
+    public ScanPage Scan(uint cursor)
+    {
+        var (number, next) = SectionScan.PartAt(cursor, _partCount);
+        List<(SectionId, SectionFacts)> sections = [];
+        foreach (var record in _parts[number].From(0))
+            if (SectionScan.IsListed(record, cursor))
+                sections.Add((new(record.Id.ToArray()), SectionHeader.Read(record.Value).Facts));
+        return new(next, sections);
     }
 
     public FoundSection? Read(SectionId id, long offset, int bytes)

@@ -25,6 +25,8 @@ public sealed class SectionTable
     private ExpiryQueue? _expiry;
     private EphemeralSections? _ephemeral;
     private Deletions? _deletions;
+    private RecentDeletions? _recentDeletions;
+    private long _createdAt;
     private long _filledAt;
 
     /// <param name="creationTime">Nanoseconds since 1970 UTC: the default section's last update.</param>
@@ -85,6 +87,12 @@ public sealed class SectionTable
 
     /// <summary>Whether this table can tell every section that was changed or deleted after an update: not from before it was filled, and only so many deletions.</summary>
     internal bool KnowsChangesAfter(long sequence) => sequence >= Math.Max(_filledAt, _deletions?.ForgottenTo ?? 0);
+
+    /// <summary>No later update has created a section.</summary>
+    internal long LastCreation => Math.Max(_filledAt, _createdAt);
+
+    /// <summary>No later update has deleted this section.</summary>
+    internal long LastDeletionOf(SectionId id) => Math.Max(_filledAt, _recentDeletions?.LastOf(new RecordKey(id.Bytes.Span).Hash) ?? 0);
 
     /// <summary>What a section adds to <see cref="FootprintBytes"/>.</summary>
     public static long FootprintOf(int idLength, long size) => SectionPages.FootprintOf(idLength, size);
@@ -283,6 +291,11 @@ public sealed class SectionTable
         Records.Write(key, bytes.Length, bytes, 0, default);
         return highest;
     }
+
+    internal void OnCreated() => _createdAt = Sequence;
+
+    internal void OnDeleted(SectionId id, bool isRedisKey) =>
+        (_recentDeletions ??= new()).Add(new RecordKey(id.Bytes.Span).Hash, Sequence, isRedisKey);
 
     internal void RememberDeletion(SectionChange deletion) => (_deletions ??= new()).Add(Sequence, deletion);
 

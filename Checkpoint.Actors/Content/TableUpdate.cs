@@ -19,6 +19,9 @@ internal sealed class TableUpdate
     /// <summary>The change that is being applied is no write for WATCH.</summary>
     private bool _isBookkeeping;
 
+    /// <summary>It has <see cref="ContentOp.Transaction.Events"/>, so it may delete an absent section.</summary>
+    private bool _hasEvents;
+
     public TableUpdate(SectionTable table, ContentOp op, long sequence, long wallTime)
     {
         (_table, Sequence, _wallTime) = (table, sequence, wallTime);
@@ -108,6 +111,7 @@ internal sealed class TableUpdate
 
     private IEnumerable<long> Transaction(ContentOp.Transaction transaction)
     {
+        _hasEvents = transaction.Events is not null;
         var marked = 0;
         foreach (var change in transaction.Changes)
         {
@@ -141,9 +145,19 @@ internal sealed class TableUpdate
         var before = _table.Outline(id);
         if (op is ContentOp.ExpireSections expire && !SectionOps.IsDue(before, expire))
             return [];
+        if (_hasEvents && before is null && op is ContentOp.DeleteSection)
+        {
+            _table.OnDeleted(id, isRedisKey: true);
+            return [];
+        }
+
         if (before.HasValue == op is ContentOp.CreateSection)
             throw before is null ? SectionOps.Absent(id, Sequence) : SectionOps.Present(id, Sequence);
         var after = SectionOutline.After(before, op, Sequence, _wallTime);
+        if (before is null)
+            _table.OnCreated();
+        else if (after is null)
+            _table.OnDeleted(id, isRedisKey: !before.Value.Tag.IsNone);
         if (after is { Tag: var tag } && tag.Fencing != (before?.Tag.Fencing ?? 0))
             after = after.Value with { Tag = tag with { Fencing = FencingOf(tag) } };
         if (SectionPages.CountOf(Math.Max(before?.Size ?? 0, after?.Size ?? 0)) > 0)

@@ -82,14 +82,19 @@ internal sealed class TransactionCheck
                 ? new(AisStatus.InvalidParam, $"section {id}: each change of a transaction needs a section of its own")
                 : _check.Check(change);
             isNamed.At(id) = true;
-            if (result.Status == AisStatus.Ok)
-                changes.Add(change);
             _check.Added += change is ContentOp.CreateSection ? 1 : 0;
             var passes = result.Status == AisStatus.Ok || (result.Status == AisStatus.NotExist && change is ContentOp.DeleteSection);
+            if (result.Status == AisStatus.Ok || (passes && _transaction.Events is not null))
+                changes.Add(change);
             yield return passes ? null : Refused(result, index);
         }
 
-        var concrete = new ContentOp.Transaction([], changes) { Messages = _transaction.Messages, Bookkeeping = _transaction.Bookkeeping };
+        var concrete = new ContentOp.Transaction([], changes)
+        {
+            Messages = _transaction.Messages,
+            Bookkeeping = _transaction.Bookkeeping,
+            Events = _transaction.Events,
+        };
         yield return new(ContentResult.Ok, concrete.IsEmpty ? null : concrete, _check.GrowthBytes);
     }
 

@@ -136,6 +136,9 @@ public static class ReplicaAgentProtocol
         IncarnationId Incarnation, long Position, SessionId Writer, ulong WriterHandle, IReadOnlyList<SectionChange> Changes)
     {
         public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];
+
+        /// <summary>The update, if it has keyspace events.</summary>
+        internal ContentOp.Transaction? Announcing { get; init; }
     }
 
     /// <summary>Pushed to trackers when the incarnation no longer exists here.</summary>

@@ -57,7 +57,10 @@ internal sealed class InProcessSession : IClientLink, IHostSession
     public bool? TryIsBookkeeping(ulong handle, SectionId id, long first, long last) =>
         Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TryIsBookkeeping(incarnation, id, first, last) : null;
 
-    public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids) =>
+    public (long Deleted, long Applied)? TryLastDeletionOf(ulong handle, SectionId id) =>
+        Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TryLastDeletionOf(incarnation, id) : null;
+
+    public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId>? ids) =>
         Direct.TryFind(handle, OpenFlags.Read, out var incarnation) ? _machine.TrySnapshot(incarnation, ids) : null;
 
     public void Dispose()

@@ -99,7 +99,7 @@ public sealed class RedisMessageTests : IAsyncLifetime
         List<string> heard = [];
         while (heard.LastOrDefault() != "__keyevent@1__:expired b")
             heard.Add(string.Join(' ', (await _subscriber.ReadAsync()).Items!.TakeLast(2).Select(part => part.Text)));
-        Assert.Equal(["__keyspace@1__:b set", "__keyspace@1__:b expired"], heard[^3..^1]);
+        Assert.Equal(["__keyspace@1__:b set", "__keyspace@1__:b expire", "__keyspace@1__:b expired"], heard[^4..^1]);
         Assert.DoesNotContain(heard, message => message.Contains("unseen", StringComparison.Ordinal));
     }
 

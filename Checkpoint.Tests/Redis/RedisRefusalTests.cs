@@ -41,8 +41,8 @@ public sealed class RedisRefusalTests : ConnectedRedisTests
     [InlineData("WATCH k; SELECT 1; MULTI; EXEC", "exec", "another database")]
     [InlineData("SELECT 2", "select", "out of range")]
     [InlineData("CONFIG SET maxmemory 1", "config|set", "knows only")]
-    [InlineData("CONFIG SET notify-keyspace-events Egx", "config|set", "only keyspace events")]
-    [InlineData("SUBSCRIBE __keyevent@0__:expire", "subscribe", "only keyspace events")]
+    [InlineData("CONFIG SET notify-keyspace-events KEAn", "config|set", "only keyspace events")]
+    [InlineData("SUBSCRIBE __keyevent@0__:new", "subscribe", "only keyspace events")]
     public async Task Counted(string commands, string command, string reason)
     {
         await Client.SayAsync(commands);

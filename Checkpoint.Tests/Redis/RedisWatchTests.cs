@@ -4,7 +4,7 @@ using Checkpoint.Tests.Cluster;
 
 namespace Checkpoint.Tests.Redis;
 
-/// <summary>Bookkeeping is no write for WATCH.</summary>
+/// <summary>WATCH notices each write, also of a key that is gone again. Bookkeeping is no write.</summary>
 public sealed class RedisWatchTests() : ConnectedRedisTests(2)
 {
     private const string Stream = "XADD s 1 f v; XADD s 2 f v; XGROUP CREATE s g 0; XREADGROUP GROUP g c COUNT 1 STREAMS s >";
@@ -30,6 +30,74 @@ public sealed class RedisWatchTests() : ConnectedRedisTests(2)
             await consumer.SayAsync(command);
 
         Assert.Equal(!aborts, (await Client.SayAsync(Transaction)).EndsWith(Success, StringComparison.Ordinal));
+    }
+
+    [Theory(DisplayName = "A transaction that watches an absent key aborts if that key was written, and only then")]
+    [InlineData(0, "SET k 1; DEL k", true)]
+    [InlineData(1, "SET k 1; DEL k", true)]
+    [InlineData(1, "RPUSH k 1; LPOP k", true)]
+    [InlineData(1, "SET k 1; FLUSHDB", true)]
+    [InlineData(1, "SET k 1; RENAME k other", true)]
+    [InlineData(1, "SET other 1; RENAME other k; UNLINK k", true)]
+    [InlineData(1, "MULTI; SET k 1; DEL k; EXEC", true)]
+    [InlineData(1, "EVAL redis.call('sadd','k',1)redis.call('spop','k') 0", true)]
+    [InlineData(1, "SET other 1; DEL other k; SET other 1; FLUSHDB", false)]
+    [InlineData(1, "SUNIONSTORE k none; ZUNIONSTORE k 1 none; LTRIM k 0 0", false)]
+    public async Task Absent(int host, string commands, bool aborts)
+    {
+        using var writer = await Cluster.ConnectAsync(host);
+        await Client.SayAsync("SET k 0; PING; DEL k; WATCH k");
+
+        foreach (var command in commands.Split("; "))
+            await writer.SayAsync(command);
+
+        Assert.Equal(!aborts, (await Client.SayAsync(Transaction)).EndsWith(Success, StringComparison.Ordinal));
+    }
+
+    [Fact(DisplayName = "A watched key that is created and expires aborts the transaction")]
+    public async Task Expired()
+    {
+        await Client.SayAsync("WATCH k");
+        Cluster.Content["zero"].Put("k", "1"u8.ToArray(), expirationTime: 1);
+        Cluster.Content["zero"].DeleteExpired();
+
+        Assert.EndsWith("*(nil)", await Client.SayAsync(Transaction));
+    }
+
+    [Fact(DisplayName = "A watched key that comes and goes while the commit is on its way aborts the transaction")]
+    public async Task During_commit()
+    {
+        using var writer = await Cluster.ConnectAsync(1);
+        await Client.SayAsync("SET balance 100; WATCH lock; MULTI; SET balance 90");
+        var release = await Cluster.HoldCommitAsync(Client, "EXEC");
+
+        await writer.SayAsync("SET lock 1; INCRBY balance 50; PING; DEL lock");
+        release.SetResult();
+
+        Assert.Equal("*(nil)", await Client.ReadAsync(1));
+        Assert.Equal("$150", await Client.SayAsync("GET balance"));
+    }
+
+    [Theory(DisplayName = "A host that has forgotten the deletions since the WATCH aborts the transaction")]
+    [InlineData(20_000, false)]
+    [InlineData(70_000, true)]
+    public async Task Forgotten(int deletions, bool aborts)
+    {
+        using var writer = await Cluster.ConnectAsync(1);
+        await Client.SayAsync("WATCH k");
+
+        await writer.CallAsync("EVAL", $"for n = 1, {deletions} do redis.call('set', n, 1) redis.call('del', n) end", "0");
+
+        Assert.Equal(!aborts, (await Client.SayAsync(Transaction)).EndsWith(Success, StringComparison.Ordinal));
+    }
+
+    [Fact(DisplayName = "A host that cannot read its replica aborts a transaction that watches an absent key")]
+    public async Task Quarantined()
+    {
+        await Client.SayAsync("WATCH k");
+        Host.IsQuarantined = true;
+
+        Assert.EndsWith("*(nil)", await Client.SayAsync(Transaction));
     }
 
     [Fact(DisplayName = "A compaction aborts no transaction")]

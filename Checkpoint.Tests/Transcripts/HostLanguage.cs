@@ -52,6 +52,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   mirrored at a                what a sender is told: the checkpoints that have changed since it last asked
 ///   protocol 9                   the oldest of the next hosts      start d old              it speaks no newer one
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
+///   copies of x at a             what WAIT answers: the other hosts that have all its committed updates
 ///   report starts                before the hosts start: each says when it holds everything, which ends its start
 ///   yield a    a seed of it serves another cluster                 resume a      not any more         alarms      those of all hosts
 ///   lose KIND [from a] [to b]    such messages are lost; hold: they wait; copy: they arrive, and a copy waits
@@ -110,6 +111,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["report", "starts"]:
                 _reportsStarts = true;
+                break;
+            case ["copies", "of", var checkpoint, "at", var name]:
+                _said.Add($"copies of {checkpoint} at {name}: {_hosts.Running(name).Machine.CopiesOf([new(checkpoint)])}");
                 break;
             case ["readiness", "at", var name]:
                 _said.Add($"at {name}: {string.Join("; ", _hosts.Running(name).Machine.Hosts.Rows.Select(row => $"{Names([row.Host])} {row.Text}"))}");

@@ -37,6 +37,8 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
 
     public IncarnationId Incarnation => default;
 
+    public int Protocol => HostProtocol.Version;
+
     public long MaxBytes => 1 << 20;
 
     public long CollectionMaxBytes => ValueMaxBytes;
@@ -62,7 +64,9 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
 
     public bool? TryIsBookkeeping(SectionId id, long first, long last) => _table.Bookkeeping.Covers(id, first, last);
 
-    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => new SectionSnapshot(_table, ids);
+    public (long Deleted, long Applied)? TryLastDeletionOf(SectionId id) => (_table.LastDeletionOf(id), _table.Sequence);
+
+    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId>? ids) => new SectionSnapshot(_table, ids);
 
     public FoundSection Find(SectionId id) =>
         _table.Outline(id) is { } outline ? new(outline.Facts, _table.BytesOf(id)) : new(SectionFacts.Absent, default);

@@ -12,7 +12,7 @@ namespace Checkpoint.Tests.Transcripts;
 /// send in a row arrives in one round. The queue's requests are numbered, and wait until the transcript answers them.
 /// <code>
 ///   queue                     its timeout is 3 s             a: INCR n; 20 times GET n     a pipeline; x*9 stands for nine x
-///   a reads k                 a GET on its own               a flushes                     the first step of FLUSHDB
+///   a reads k                 a GET on its own               a flushes                     it waits as FLUSHDB does
 ///   answer 1                  as the content has it          answer 1 TryAgain             with that status, and nothing is applied
 ///   other writes k 5          another host commits that      other holds k                 it has an uncommitted update of k
 ///   a closes                  wait 300                       limit 500                     bytes of memory

@@ -20,6 +20,8 @@ internal sealed class KeyTable : IKeyReader, IDisposable
 
     public IncarnationId Incarnation => default;
 
+    public int Protocol => HostProtocol.Version;
+
     public long MaxBytes => 8 << 20;
 
     public long ValueMaxBytes => RedisKeys.ValueMaxBytes;
@@ -44,7 +46,9 @@ internal sealed class KeyTable : IKeyReader, IDisposable
 
     public bool? TryIsBookkeeping(SectionId id, long first, long last) => false;
 
-    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => null;
+    public (long Deleted, long Applied)? TryLastDeletionOf(SectionId id) => (long.MaxValue, 0);
+
+    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId>? ids) => null;
 
     public void Put(SectionId id, byte storedType, ReadOnlyMemory<byte> data) =>
         Commit(new([], [new ContentOp.Set(id, data, AisTime.End) { Tag = new(storedType, SectionTag.New) }]));

@@ -66,6 +66,21 @@ public sealed partial class HostMachine
     private bool IsComplete(StoreMetadata? store) =>
         store is null || _keeper.Current is { RequiredStores.IsEmpty: true } || store.CompleteInView >= _keeper.Number;
 
+    /// <summary>Between two steps. The number of other hosts that have every committed update of these checkpoints.</summary>
+    internal int CopiesOf(IEnumerable<CheckpointName> names)
+    {
+        var replicas = names.SelectMany(_replicas.Named).Where(replica => !replica.State.Unlinked).ToList();
+        return _keeper.Current?.Hosts.Count(host => host != _context.Self && HasAll(host)) ?? 0;
+
+        bool HasAll(HostId host) => replicas.Count == 0 ? SaysFull(host) : replicas.TrueForAll(replica => Has(host, replica));
+
+        // An idle replica counts a host as full while its snapshot is still on the way.
+        bool Has(HostId host, Replica replica) =>
+            replica.IsIdle ? SaysFull(host) : replica.FullHosts.Except(replica.StillBehind()).Contains(host);
+
+        bool SaysFull(HostId host) => _heartbeats.Known(host)?.HasArrived == true;
+    }
+
     /// <summary>Only the primary knows that of another host. If just one host has the content, it is the primary.</summary>
     private bool HasQuarantined(HostId host) =>
         _replicas.Active.Any(replica => host == _context.Self ? replica.IsSetAside : replica.Orderer?.Aside.IsKnownAt(host) == true);

@@ -251,8 +251,13 @@ public sealed partial class HostMachine
     internal bool? TryIsBookkeeping(IncarnationId incarnation, SectionId id, long first, long last) =>
         _queries.TryIsBookkeeping(incarnation, id, first, last);
 
+    /// <inheritdoc cref="Queries.LastDeletionOf"/>
+    internal (long Deleted, long Applied) LastDeletionOf(IncarnationId incarnation, SectionId id) =>
+        _queries.LastDeletionOf(incarnation, id);
+
     /// <inheritdoc cref="Queries.TrySnapshot"/>
-    internal ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids) => _queries.TrySnapshot(incarnation, ids);
+    internal ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId>? ids) =>
+        _queries.TrySnapshot(incarnation, ids);
 
     /// <summary>Between two steps. Null if this host has no content of that name.</summary>
     internal ContentUsage? UsageOf(CheckpointName name) =>

@@ -209,8 +209,31 @@ public sealed class MachineGate(HostMachine machine, TimeProvider clock)
         }
     }
 
+    /// <inheritdoc cref="Queries.LastDeletionOf"/>
+    /// <returns>Null while the agent is in a step.</returns>
+    public (long Deleted, long Applied)? TryLastDeletionOf(IncarnationId incarnation, SectionId id)
+    {
+        if (!_gate.TryEnter(ReadPatienceMilliseconds))
+            return null;
+        try
+        {
+            return _isWhole ? machine.LastDeletionOf(incarnation, id) : (long.MaxValue, 0);
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
+    /// <summary>As <see cref="HostMachine.CopiesOf"/>. It waits for the agent's step, so the event loop must not call it.</summary>
+    public int CopiesOf(IEnumerable<CheckpointName> names)
+    {
+        lock (_gate)
+            return _isWhole ? machine.CopiesOf(names) : 0;
+    }
+
     /// <inheritdoc cref="Queries.TrySnapshot"/>
-    public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids)
+    public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId>? ids)
     {
         if (!_gate.TryEnter(ServingPatienceMilliseconds))
             return null;

@@ -393,12 +393,18 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
             context.Jobs.OnSmallUpdate();
         NoteForMap(replica);
         var messages = (content.Op as ContentOp.Transaction)?.Messages ?? [];
-        if (changes.Count == 0 && messages.Count == 0)
+        var announcing = content.Op is ContentOp.Transaction { Events: not null } transaction ? transaction : null;
+        if (changes.Count == 0 && messages.Count == 0 && announcing is null)
             return;
         foreach (var (tracker, track) in replica.Trackers)
             if (!track.OnlyForWaiters || table.StreamEndedAt == entry.Sequence || AwaitedCommits.ConcernsWaiters(content.Op))
                 context.Out(new MachineOutput.Push(
-                    tracker, new ReplicaAgentProtocol.Update(replica.Id, entry.Sequence, content.Writer, content.Handle, changes) { Messages = messages }));
+                    tracker,
+                    new ReplicaAgentProtocol.Update(replica.Id, entry.Sequence, content.Writer, content.Handle, changes)
+                    {
+                        Messages = messages,
+                        Announcing = announcing,
+                    }));
     }
 
     private void Advance(Replica replica, SectionTable table, LogEntry entry)

@@ -109,8 +109,14 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         return applied < last ? null : table.Bookkeeping.Covers(id, first, last);
     }
 
+    /// <summary>The last update that may have deleted the section, and the last one that this host has applied.</summary>
+    public (long Deleted, long Applied) LastDeletionOf(IncarnationId incarnation, SectionId id) =>
+        replicas.Find(incarnation) is { IsFull: true, IsSetAside: false, IsDeleted: false, Table: { } table } replica
+            ? (table.LastDeletionOf(id), replica.IsPublishing ? table.Sequence - 1 : table.Sequence)
+            : (long.MaxValue, 0);
+
     /// <summary>Sections as they are committed here. After a lookup of them, that state is at least as new as the lookup's.</summary>
-    public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId> ids) =>
+    public ISectionSnapshot? TrySnapshot(IncarnationId incarnation, IReadOnlyCollection<SectionId>? ids) =>
         replicas.Find(incarnation) is { IsFull: true, IsSetAside: false, IsPublishing: false, IsDeleted: false, Table: { } table }
             ? new SectionSnapshot(table, ids)
             : null;

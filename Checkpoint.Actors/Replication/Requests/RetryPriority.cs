@@ -17,7 +17,7 @@ internal sealed class RetryPriority
     /// <summary>Nanoseconds after which a session that has not retried loses its priority.</summary>
     public const long Duration = 250 * AisTime.NanosecondsPerMillisecond;
 
-    /// <summary>Nanoseconds more for each of its conditions, since it has to read them again.</summary>
+    /// <summary>Nanoseconds more for each of its conditions or changes, since it has to read them again.</summary>
     public const long DurationPerCondition = 80_000;
 
     /// <summary>Whatever a session asks for, it holds the others up for no longer.</summary>
@@ -25,9 +25,12 @@ internal sealed class RetryPriority
 
     private readonly Dictionary<IncarnationId, Holder> _holders = [];
 
-    /// <summary>Whether it would change a section that another session has reserved.</summary>
+    /// <summary>Whether it would change a section that another session has reserved. The default id reserves all sections.</summary>
     public bool MustYield(IncarnationId incarnation, SessionId session, ContentOp.Transaction transaction) =>
-        _holders.GetValueOrDefault(incarnation) is { } holder && holder.Session != session && SectionOps.IdsOf(transaction).Any(holder.Ids.Contains);
+        _holders.GetValueOrDefault(incarnation) is { } holder && holder.Session != session
+        && (holder.Ids.Contains(SectionId.Default)
+            ? transaction.Changes.Count > 0
+            : SectionOps.IdsOf(transaction).Any(holder.Ids.Contains));
 
     /// <summary>Whether it would delete a reserved section for which time stands still.</summary>
     public bool MustYield(IncarnationId incarnation, ContentOp.ExpireSections expiry) =>
@@ -47,7 +50,7 @@ internal sealed class RetryPriority
         var holder = _holders.GetValueOrDefault(incarnation);
         if (status == AisStatus.FailedOperation && transaction.AsksPriority)
         {
-            var retryTime = Math.Max(transaction.RetryTime, DurationPerCondition * transaction.Conditions.Count);
+            var retryTime = Math.Max(transaction.RetryTime, DurationPerCondition * transaction.Count);
             var until = now + Duration + Math.Min(retryTime, DurationMax);
             _holders[incarnation] = holder ?? new(session, [.. transaction.Conditions.Select(condition => condition.Id)], until, expiryTime);
         }

@@ -59,7 +59,8 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
     {
         var position = update.Position;
         var messages = WantsMessages ? update.Messages : [];
-        if (_isCatchingUp || (isOwn && !WantsOwnUpdates) || (update.Changes.Count == 0 && messages.Count == 0))
+        var announcing = WantsMessages ? update.Announcing : null;
+        if (_isCatchingUp || (isOwn && !WantsOwnUpdates) || (update.Changes.Count == 0 && messages.Count == 0 && announcing is null))
             return null;
         if (_credit == 0 || _gapPosition is not null)
         {
@@ -68,7 +69,12 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
         }
 
         _credit--;
-        var changed = new SessionProtocol.Changed(id, position, update.Changes) { Messages = messages, IsOwn = isOwn };
+        var changed = new SessionProtocol.Changed(id, position, update.Changes)
+        {
+            Messages = messages,
+            Announcing = announcing,
+            IsOwn = isOwn,
+        };
         return room.TryReserve(SessionRoom.BytesOf(changed)) ? changed : new SessionProtocol.Gap(id, position);
     }
 

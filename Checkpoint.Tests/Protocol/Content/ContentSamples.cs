@@ -35,6 +35,10 @@ internal static class ContentSamples
         ("v8-slow-transaction", new ContentOp.Transaction([new(new("a"), 3)], []) { AsksPriority = true, RetryTime = 9 }),
         ("v9-truncating-patch", new ContentOp.Patch(new("a"), 5, [new(new("a"), 4096, new byte[] { 7 })]) { TruncatedSize = 32_768 }),
         ("v10-bookkeeping", new ContentOp.Transaction([], [new ContentOp.Set(A, new byte[] { 1 }, 5)]) { Bookkeeping = [A] }),
+        ("v11-events", new ContentOp.Transaction([new(A, SectionCondition.AbsentSince(7))], [new ContentOp.DeleteSection(A)])
+        {
+            Events = [0, 0, 0, 0, 3, 0, 0, 0, .. "del"u8],
+        }),
         ("if-unchanged", new ContentOp.IfUnchanged(12, new ContentOp.DeleteSection(A))),
         ("delete-ephemeral", new ContentOp.DeleteEphemeral(Owner.Session, [A, Binary])),
     ];

@@ -83,7 +83,13 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
             return _table.Bookkeeping.Covers(id, first, last);
     }
 
-    public ISectionSnapshot Snapshot(IReadOnlyCollection<SectionId> ids)
+    public (long Deleted, long Applied) LastDeletionOf(SectionId id)
+    {
+        lock (_gate)
+            return (_table.LastDeletionOf(id), _table.Sequence);
+    }
+
+    public ISectionSnapshot Snapshot(IReadOnlyCollection<SectionId>? ids)
     {
         lock (_gate)
             return new SectionSnapshot(_table, ids);
@@ -148,7 +154,12 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
         if (verdict.Concrete is { } concrete)
         {
             var changes = _table.Apply(concrete, _table.Sequence + 1, AisTime.Now(clock));
-            Tracked?.Invoke(new Changed(0, _table.Sequence, changes) { Messages = (concrete as ContentOp.Transaction)?.Messages ?? [] });
+            var transaction = concrete as ContentOp.Transaction;
+            Tracked?.Invoke(new Changed(0, _table.Sequence, changes)
+            {
+                Messages = transaction?.Messages ?? [],
+                Announcing = transaction?.Events is null ? null : transaction,
+            });
         }
 
         return new(0, verdict.Result.Status, verdict.Result.Reason, verdict.Result.ErroneousIndex);

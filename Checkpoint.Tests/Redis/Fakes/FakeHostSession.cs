@@ -44,7 +44,11 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
     public bool? TryIsBookkeeping(ulong handle, SectionId id, long first, long last) =>
         host.IsQuarantined ? false : _open?.Checkpoint.IsBookkeeping(id, first, last);
 
-    public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids) => host.IsQuarantined ? null : _open?.Checkpoint.Snapshot(ids);
+    public (long Deleted, long Applied)? TryLastDeletionOf(ulong handle, SectionId id) =>
+        host.IsQuarantined ? (long.MaxValue, 0) : _open?.Checkpoint.LastDeletionOf(id);
+
+    public ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId>? ids) =>
+        host.IsQuarantined ? null : _open?.Checkpoint.Snapshot(ids);
 
     public void Dispose()
     {

@@ -63,6 +63,12 @@ public abstract record ContentOp
         /// </summary>
         internal IReadOnlyList<SectionId> Bookkeeping { get; init; } = [];
 
+        /// <summary>
+        /// The keyspace events of its changes, which only the Redis server reads; null if they follow from the changes. With events, the
+        /// deletion of an absent section is ordered too, because it stands for a key that was created and deleted again.
+        /// </summary>
+        internal byte[]? Events { get; init; }
+
         /// <summary>It only checks its conditions.</summary>
         public bool IsEmpty => Changes.Count == 0 && Messages.Count == 0;
 

@@ -23,6 +23,7 @@ public static class ContentOpCodec
     private const byte SlowTransaction = 15;
     private const byte TruncatingPatch = 16;
     private const byte BookkeepingTransaction = 17;
+    private const byte AnnouncingTransaction = 18;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
@@ -39,7 +40,7 @@ public static class ContentOpCodec
         ContentOp.CreateSection create => (long)create.Id.Length + create.Data.Length,
         ContentOp.Transaction all => all.Conditions.Sum(condition => (long)ConditionSizeMinBytes + condition.Id.Length)
             + all.Changes.Sum(change => 1 + WriteElementSizeMinBytes + SectionTag.SizeBytes + SizeHint(change)) + all.MessageBytes
-            + all.Bookkeeping.Sum(id => (long)IdSizeMinBytes + id.Length),
+            + all.Bookkeeping.Sum(id => (long)IdSizeMinBytes + id.Length) + (all.Events?.Length ?? 0),
         ContentOp.Patch patch => patch.Id.Length + ((long)WriteElementSizeMinBytes * patch.Elements.Count) + patch.DataBytes,
         ContentOp.DeleteSection delete => delete.Id.Length,
         ContentOp.SetExpiration set => set.Id.Length,
@@ -74,10 +75,14 @@ public static class ContentOpCodec
                 if (create.Owner is not null)
                     writer.Owner(create.Owner);
                 break;
+            case ContentOp.Transaction { Events: { } events } announcing:
+                writer.U8(AnnouncingTransaction);
+                WriteMarkedTransaction(writer, announcing);
+                writer.Bytes(events);
+                break;
             case ContentOp.Transaction { Bookkeeping.Count: > 0 } marked:
                 writer.U8(BookkeepingTransaction);
-                WriteSlowTransaction(writer, marked);
-                writer.List(marked.Bookkeeping, static (writer, id) => writer.Section(id));
+                WriteMarkedTransaction(writer, marked);
                 break;
             case ContentOp.Transaction { RetryTime: > 0 } slow:
                 writer.U8(SlowTransaction);
@@ -158,7 +163,8 @@ public static class ContentOpCodec
         Transaction => ReadTransaction(ref reader),
         PublishingTransaction => ReadTransaction(ref reader) with { Messages = ReadMessages(ref reader) },
         SlowTransaction => ReadSlowTransaction(ref reader),
-        BookkeepingTransaction => ReadSlowTransaction(ref reader) with { Bookkeeping = ReadIds(ref reader) },
+        BookkeepingTransaction => ReadMarkedTransaction(ref reader),
+        AnnouncingTransaction => ReadMarkedTransaction(ref reader) with { Events = reader.Bytes().ToArray() },
         var kind => ReadPlain(kind, ref reader),
     };
 
@@ -216,6 +222,15 @@ public static class ContentOpCodec
 
     private static ContentOp.Transaction ReadSlowTransaction(ref WireReader reader) =>
         ReadTransaction(ref reader) with { Messages = ReadMessages(ref reader), RetryTime = reader.I64() };
+
+    private static void WriteMarkedTransaction(WireWriter writer, ContentOp.Transaction transaction)
+    {
+        WriteSlowTransaction(writer, transaction);
+        writer.List(transaction.Bookkeeping, static (writer, id) => writer.Section(id));
+    }
+
+    private static ContentOp.Transaction ReadMarkedTransaction(ref WireReader reader) =>
+        ReadSlowTransaction(ref reader) with { Bookkeeping = ReadIds(ref reader) };
 
     private static IReadOnlyList<ChannelMessage> ReadMessages(ref WireReader reader) =>
         reader.List(2 * sizeof(uint), static (ref reader) => new ChannelMessage(reader.Bytes(), reader.Bytes()));

@@ -111,6 +111,9 @@ public static class SessionProtocol
         /// <summary>Only for a <see cref="Track"/> with messages, and never encoded.</summary>
         public IReadOnlyList<ChannelMessage> Messages { get; init; } = [];
 
+        /// <summary>The update, if it has keyspace events. Only for a <see cref="Track"/> with messages, and never encoded.</summary>
+        internal ContentOp.Transaction? Announcing { get; init; }
+
         /// <summary>The handle has made the update itself. Only <see cref="TrackAndCompare"/> asks for those.</summary>
         internal bool IsOwn { get; init; }
     }

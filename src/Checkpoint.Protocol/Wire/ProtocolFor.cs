@@ -14,4 +14,7 @@ public static class ProtocolFor
 
     /// <summary>The file that tells a store's directory from a copy of it.</summary>
     internal const int StoreOrigin = 11;
+
+    /// <summary>Transactions with keyspace events, and conditions that a section has stayed absent or that none was created.</summary>
+    internal const int RedisTransactions = 11;
 }

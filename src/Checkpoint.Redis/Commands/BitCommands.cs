@@ -69,13 +69,14 @@ internal static class BitCommands
         var result = Combined(operation, sources);
         if (result.Length == 0)
         {
-            call.Keys.Find(call[2]).DeleteIfExists();
+            call.Keys.Delete(call[2]);
             return 0;
         }
 
         var destination = call.Keys.Replace(call[2]);
         destination.Set(result);
         destination.SetExpiration(AisTime.End);
+        call.Keys.Announce(call[2], "set");
         return result.Length;
     }
 

@@ -53,6 +53,8 @@ internal static class BitFieldCommands
         var length = Math.Max(key.Size, steps.Where(step => step.Writes).Max(step => step.Field.EndBytes));
         if (length > RedisKeys.ValueMaxBytes)
             throw ReplyException.TooLarge($"bit offset is out of range, because a key may take {RedisKeys.ValueMaxBytes >> 20} MiB");
+        var grows = length > key.Size;
+        var hasChanged = false;
         var value = key.Edit((int)length, call.Keys.Charge);
         List<Reply> replies = [];
         foreach (var step in steps)
@@ -63,8 +65,11 @@ internal static class BitFieldCommands
             // Setting a bit again is common, and must neither replicate the string nor abort a transaction that watches it.
             if (step.Field.Read(value) != old)
                 key.OnEdited();
+            hasChanged |= step.Field.Read(value) != old || (grows && step.Writes && replies[^1] is not Reply.Null);
         }
 
+        if (hasChanged)
+            call.Announce("setbit");
         return replies;
     }
 

@@ -36,9 +36,16 @@ internal static class CombiningCommands
     private static Reply StoreSet(Call call, Operation operation)
     {
         var members = CombineSets(call, call.Arguments[2..], operation);
+        if (members.Count == 0)
+        {
+            call.Keys.Delete(call[1]);
+            return 0;
+        }
+
         call.Keys.Replace(call[1]).Delete();
         var set = SetCommands.SetOf(call, call[1]);
         members.ForEach(member => set.Put(member.Member, default));
+        call.Announce(call[0].Keyword());
         return set.Count;
     }
 
@@ -94,7 +101,7 @@ internal static class CombiningCommands
         var (aggregate, withScores) = ReadOptions(new(rest.Skip(sources.Length + 1)), sources, operation, stores);
         var members = Combine(call, sources, operation, aggregate);
         if (stores)
-            return SortedSetCommands.Store(call, call[1], members);
+            return SortedSetCommands.Store(call, members);
         members.Sort((left, right) => left.Score != right.Score ? left.Score.CompareTo(right.Score) : left.Member.Span.SequenceCompareTo(right.Member.Span));
         return SortedSetCommands.RepliesOf(members, withScores);
     }

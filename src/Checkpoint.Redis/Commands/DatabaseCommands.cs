@@ -1,11 +1,17 @@
 namespace Checkpoint.Redis;
 
-/// <summary>Commands on all keys of a database. They work in steps, so they are not atomic and hold no write up.</summary>
+/// <summary>FLUSHDB and FLUSHALL. One commit empties a database, after further ones if it has more keys than a commit takes.</summary>
 internal static class DatabaseCommands
 {
-    private const int KeysAtOnce = 1024;
+    /// <summary>A listing can exceed it by one page, and must still fit into a transaction.</summary>
+    private const int KeysAtOnce = 250_000;
 
-    /// <summary>Its steps go through the queue, so it keeps its order with the writes of clients that have given up, and ends if its own does.</summary>
+    private const int IdBytesAtOnce = 64 << 20;
+
+    /// <summary>About what the deletion of a key takes of the bytes that a session may have in flight.</summary>
+    private const int DeletionBytes = 512;
+
+    /// <summary>It keeps its order with the writes of clients that have given up, and ends if its own client does.</summary>
     /// <param name="arrivedAt">A timestamp of the host's clock.</param>
     public static async Task<Reply> FlushAsync(IEnumerable<Database> databases, byte[][] arguments, CommandSource source, long arrivedAt)
     {
@@ -25,34 +31,34 @@ internal static class DatabaseCommands
 
         async Task FlushAsync(Database database)
         {
-            // The clients of earlier commits may have given up, so nothing else waits for those.
-            await ApplyAsync(database, new(_ => Reply.Ok, source, source.Clock.GetTimestamp(), finished: null) { AwaitsCommits = true });
-            var handle = await database.HandleAsync();
-            var cursor = 0u;
+            ScanPage deleted = null!;
             do
             {
-                (cursor, var sections) = await handle.ScanAsync(cursor);
-                foreach (var some in sections.Select(section => section.Id).Where(id => !id.IsDefault).Chunk(KeysAtOnce))
-                {
-                    source.Check(arrivedAt);
-                    await ApplyAsync(database, new(keys => Delete(keys, some), source, source.Clock.GetTimestamp(), finished: null) { NeedsPool = true });
-                    hasDeleted = true;
-                }
+                source.Check(arrivedAt);
+
+                // The clients of earlier commits may have given up, so nothing else waits for those.
+                var step = new Work(Delete, source, source.Clock.GetTimestamp(), finished: null) { AwaitsCommits = true };
+                if (await database.RunOnPoolAsync(step) is Reply.Error error)
+                    throw new ReplyException(error);
+                hasDeleted |= deleted.Sections.Count > 0;
             }
-            while (cursor != 0);
+            while (deleted.Next != 0);
+
+            Reply Delete(Keyspace keys)
+            {
+                deleted = DeleteFirstKeys(keys);
+                return Reply.Ok;
+            }
         }
     }
 
-    private static async Task ApplyAsync(Database database, Work step)
+    /// <summary>As in Redis, it causes no keyspace events.</summary>
+    private static ScanPage DeleteFirstKeys(Keyspace keys)
     {
-        if (await database.RunOnPoolAsync(step) is Reply.Error error)
-            throw new ReplyException(error);
-    }
-
-    private static Reply Delete(Keyspace keys, SectionId[] ids)
-    {
-        foreach (var id in ids)
+        var request = new ListingRequest(0, null, null) { FoundMax = Math.Min(KeysAtOnce, keys.MaxBytes / DeletionBytes) };
+        var page = keys.Lister.Scan(request, Math.Min(IdBytesAtOnce, keys.MaxBytes / 4));
+        foreach (var (id, _) in page.Sections)
             keys.Replace(id.Bytes.ToArray()).Delete();
-        return Reply.Ok;
+        return page;
     }
 }

@@ -25,7 +25,7 @@ internal static class ExpiryCommands
         var key = call.Keys.Find(call[1]);
         if (!key.Exists || !conditions.All(Holds))
             return 0;
-        key.Expire(time, call.Keys.Now);
+        ChangeExpiration(call, key, time);
         return 1;
 
         bool Holds(string condition) => condition switch
@@ -41,8 +41,18 @@ internal static class ExpiryCommands
     {
         if (call.Keys.Find(call[1]) is not { ExpirationTime: not AisTime.End } key)
             return 0;
-        key.Expire(AisTime.End, call.Keys.Now);
+        ChangeExpiration(call, key, AisTime.End);
         return 1;
+    }
+
+    /// <param name="key">The command's first key, which exists.</param>
+    public static void ChangeExpiration(Call call, Key key, long time)
+    {
+        key.Expire(time, call.Keys.Now);
+        if (key.Exists)
+            call.Announce(time == AisTime.End ? "persist" : "expire");
+        else
+            call.Announce("del");
     }
 
     /// <param name="since">Milliseconds since 1970 UTC.</param>

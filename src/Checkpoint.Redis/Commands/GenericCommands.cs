@@ -25,7 +25,7 @@ internal static class GenericCommands
         var deleted = 0;
         foreach (var name in call.Arguments.Skip(1))
         {
-            var existed = call.Keys.Find(name).DeleteIfExists();
+            var existed = call.Keys.Delete(name);
             deleted += existed ? 1 : 0;
         }
 
@@ -47,6 +47,8 @@ internal static class GenericCommands
             return replaces;
         CopyValue(call, source, target);
         source.Delete();
+        call.Announce("rename_from");
+        call.Keys.Announce(call[2], "rename_to");
         return true;
     }
 
@@ -61,6 +63,7 @@ internal static class GenericCommands
         if (!source.Exists || (target.Exists && call.Count == 3))
             return 0;
         CopyValue(call, source, target);
+        call.Keys.Announce(call[2], "copy_to");
         return 1;
     }
 

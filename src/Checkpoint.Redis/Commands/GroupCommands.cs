@@ -30,7 +30,7 @@ internal static class GroupCommands
 
     /// <summary>Creates the consumer, or records its attempt.</summary>
     /// <param name="isActive">It has got an entry.</param>
-    public static void OnSeen(Call call, ConsumerGroup group, byte[] name, bool isActive)
+    public static void OnSeen(Call call, byte[] key, ConsumerGroup group, byte[] name, bool isActive)
     {
         CheckName(name);
         var now = call.Keys.NowMilliseconds;
@@ -40,6 +40,8 @@ internal static class GroupCommands
         var isDue = now - known?.SeenAt >= SeenInterval && !call.Keys.Current.Work.HasWaited;
         if (known is null || isActive || isDue)
             group.Put(new Consumer(name, now, isActive ? now : known?.ActiveAt ?? Consumer.Never));
+        if (known is null)
+            call.Keys.Announce(key, "xgroup-createconsumer");
     }
 
     public static void Assign(Call call, ConsumerGroup group, PendingEntry entry)
@@ -100,6 +102,7 @@ internal static class GroupCommands
             throw new ReplyException("BUSYGROUP Consumer Group name already exists");
         CheckName(call[3]);
         stream.Groups.Create(call[3], new(id, read));
+        call.Keys.Announce(call[2], "xgroup-create");
         return Reply.Ok;
     }
 
@@ -118,14 +121,17 @@ internal static class GroupCommands
             var text => StreamCommands.IdOf(text),
         };
         group.Position = new(id, read);
+        call.Keys.Announce(call[2], "xgroup-setid");
         return Reply.Ok;
     }
 
     private static Reply Destroy(Call call)
     {
-        var group = StreamOf(call).Groups.Find(call[3]);
-        group?.Destroy();
-        return group is null ? 0 : 1;
+        if (StreamOf(call).Groups.Find(call[3]) is not { } group)
+            return 0;
+        group.Destroy();
+        call.Keys.Announce(call[2], "xgroup-destroy");
+        return 1;
     }
 
     private static Reply CreateConsumer(Call call)
@@ -133,7 +139,7 @@ internal static class GroupCommands
         var group = GroupOf(call, StreamOf(call));
         if (group.FindConsumer(call[4]) is not null)
             return 0;
-        OnSeen(call, group, call[4], isActive: false);
+        OnSeen(call, call[2], group, call[4], isActive: false);
         return 1;
     }
 
@@ -146,6 +152,7 @@ internal static class GroupCommands
         foreach (var id in ids)
             group.Acknowledge(id);
         group.RemoveConsumer(call[4]);
+        call.Keys.Announce(call[2], "xgroup-delconsumer");
         return ids.Count;
     }
 }

@@ -14,7 +14,7 @@ internal sealed record GroupRead(byte[] Group, byte[] Consumer, bool IsAcknowled
         {
             var wantsNew = source.After == StreamId.Max;
             var entries = wantsNew ? DeliverNew(call, source, count) : DeliverAgain(call, source, count);
-            GroupCommands.OnSeen(call, source.Group, Consumer, isActive: wantsNew && IsAcknowledged && entries.Count > 0);
+            GroupCommands.OnSeen(call, source.Key, source.Group, Consumer, isActive: wantsNew && IsAcknowledged && entries.Count > 0);
             if (entries.Count > 0 || !wantsNew)
                 found.Add(new Reply.List([new Reply.Bulk(source.Key), new Reply.List(entries)]));
         }

@@ -52,6 +52,7 @@ internal static class HashCommands
         var before = hash.Count;
         for (var index = 2; index < call.Count; index += 2)
             hash.Put(call[index], call[index + 1]);
+        call.Announce("hset");
         return hash.Count - before;
     }
 
@@ -69,7 +70,7 @@ internal static class HashCommands
         var before = hash.Count;
         foreach (var name in call.Arguments.Skip(2))
             hash.Remove(name);
-        return before - hash.Count;
+        return call.AnnounceIfAny("hdel", before - hash.Count);
     }
 
     private static Reply Add(Call call)
@@ -79,6 +80,7 @@ internal static class HashCommands
         var old = hash.Get(call[2]) is { } value ? value.Span.Integer("ERR hash value is not an integer") : 0;
         var sum = StringCommands.Sum(old, amount);
         hash.Put(call[2], Argument.Of(sum));
+        call.Announce("hincrby");
         return sum;
     }
 
@@ -89,6 +91,7 @@ internal static class HashCommands
         var hash = HashOf(call);
         var sum = Argument.RealSum(hash.Get(call[2]) is { } value ? value.Span : "0"u8, call[3], "ERR hash value is not a float");
         hash.Put(call[2], sum);
+        call.Announce("hincrbyfloat");
         return new Reply.Bulk(sum);
     }
 }

@@ -53,7 +53,7 @@ internal static class HyperLogLogCommands
             hasChanged = true;
         }
 
-        return hasChanged ? 1 : 0;
+        return call.AnnounceIfAny("pfadd", hasChanged ? 1 : 0);
     }
 
     private static Reply Merge(Call call)
@@ -68,5 +68,6 @@ internal static class HyperLogLogCommands
         var bytes = HyperLogLogCodec.Encode(counter);
         call.Keys.Charge(Math.Max(0, bytes.Length - key.Size));
         key.Set(bytes);
+        call.Announce("pfadd");
     }
 }

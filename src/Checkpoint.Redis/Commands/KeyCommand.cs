@@ -24,6 +24,18 @@ internal readonly record struct Call(Keyspace Keys, byte[][] Arguments, Caller C
     public bool IsReadOnly { get; init; }
 
     public byte[] this[int index] => Arguments[index];
+
+    /// <summary>As <see cref="Keyspace.Announce"/>, for the command's first key.</summary>
+    public void Announce(string keyEvent) => Keys.Announce(this[1], keyEvent);
+
+    /// <summary>As <see cref="Announce"/>, unless the command has changed no element.</summary>
+    /// <returns>The count.</returns>
+    public int AnnounceIfAny(string keyEvent, int count)
+    {
+        if (count > 0)
+            Announce(keyEvent);
+        return count;
+    }
 }
 
 internal enum Effect

@@ -24,7 +24,13 @@ internal static class ListCommands
 
     public static bool IsLeft(byte[] side) => side.Keyword() is "left" or "right" ? side.Keyword() == "left" : throw ReplyException.Syntax;
 
-    public static Reply.List Take(Call call, byte[] name, long count, bool atLeft) => RepliesOf(Take(call, ListOf(call, name), count, atLeft));
+    public static Reply.List Take(Call call, byte[] name, long count, bool atLeft)
+    {
+        var elements = Take(call, ListOf(call, name), count, atLeft);
+        if (elements.Count > 0)
+            call.Keys.Announce(name, atLeft ? "lpop" : "rpop");
+        return RepliesOf(elements);
+    }
 
     public static Reply Move(Call call, bool fromLeft, bool toLeft)
     {
@@ -34,6 +40,8 @@ internal static class ListCommands
         var target = ListOf(call, call[2]);
         var element = Take(call, source, 1, fromLeft)[0];
         target.Insert(toLeft ? 0 : target.Count, element);
+        call.Keys.Announce(call[2], toLeft ? "lpush" : "rpush");
+        call.Announce(fromLeft ? "lpop" : "rpop");
         return new Reply.Bulk(element);
     }
 
@@ -72,6 +80,7 @@ internal static class ListCommands
             return 0;
         foreach (var element in call.Arguments.Skip(2))
             list.Insert(atLeft ? 0 : list.Count, element);
+        call.Announce(atLeft ? "lpush" : "rpush");
         return list.Count;
     }
 
@@ -83,7 +92,7 @@ internal static class ListCommands
         var list = ListOf(call, call[1]);
         if (list.Count == 0)
             return new Reply.Null(IsList: call.Count == 3);
-        var popped = RepliesOf(Take(call, list, count, atLeft));
+        var popped = Take(call, call[1], count, atLeft);
         return call.Count == 3 ? popped : popped.Items[0];
     }
 
@@ -93,6 +102,7 @@ internal static class ListCommands
         if (list.Count == 0)
             throw new ReplyException("ERR no such key");
         list.Replace(IndexOf(list, call[2]) ?? throw new ReplyException("ERR index out of range"), call[3]);
+        call.Announce("lset");
         return Reply.Ok;
     }
 
@@ -107,6 +117,7 @@ internal static class ListCommands
         if (pivot < 0)
             return -1;
         list.Insert(call[2].Keyword() == "before" ? pivot : pivot + 1, call[4]);
+        call.Announce("linsert");
         return list.Count;
     }
 
@@ -117,7 +128,7 @@ internal static class ListCommands
         var most = count == 0 ? int.MaxValue : int.CreateSaturating(Int128.Abs(count));
         var indexes = Search(call, list, call[3], fromRight: count < 0).Take(most).OrderDescending().ToList();
         indexes.ForEach(index => list.RemoveRange(index, 1));
-        return indexes.Count;
+        return call.AnnounceIfAny("lrem", indexes.Count);
     }
 
     private static Reply Trim(Call call)
@@ -126,12 +137,18 @@ internal static class ListCommands
         var end = call[3].Integer();
         var list = ListOf(call, call[1]);
         var (first, count) = Argument.Span(start, end, list.Count);
+        var key = call.Keys.Find(call[1]);
+        if (!key.Exists)
+            return Reply.Ok;
+        call.Announce("ltrim");
         if (count == 0)
         {
-            call.Keys.Find(call[1]).DeleteIfExists();
+            call.Keys.Delete(call[1]);
             return Reply.Ok;
         }
 
+        // To Redis it is a write even if it removes nothing.
+        key.SetExpiration(key.ExpirationTime);
         list.RemoveRange(first + count, list.Count - first - count);
         list.RemoveRange(0, first);
         return Reply.Ok;

@@ -88,7 +88,7 @@ internal static class PendingCommands
                 claimed.Add(Take(call, group, entry, pending?.Deliveries ?? 1, options));
         }
 
-        GroupCommands.OnSeen(call, group, call[3], isActive: claimed.Count > 0);
+        GroupCommands.OnSeen(call, call[1], group, call[3], isActive: claimed.Count > 0);
         return new(claimed);
     }
 
@@ -124,7 +124,7 @@ internal static class PendingCommands
                 claimed.Add(Take(call, group, entry.Value, pending.Deliveries, options));
         }
 
-        GroupCommands.OnSeen(call, group, call[3], isActive: claimed.Count > 0);
+        GroupCommands.OnSeen(call, call[1], group, call[3], isActive: claimed.Count > 0);
         var deleted = chosen.Where(one => one.Entry is null).Select(Reply (one) => $"{one.Pending.Id}");
         return new([$"{next}", new Reply.List(claimed), new Reply.List([.. deleted])]);
     }

@@ -8,12 +8,12 @@ internal static class ScanCommands
     /// <summary>Steps of the host's scan for one SCAN, whatever its COUNT.</summary>
     private const int PagesMax = 16;
 
-    /// <summary>A script runs again for each listing, so its SCAN goes on until it has found this many keys.</summary>
+    /// <summary>The SCAN of a script goes on until it has found this many keys.</summary>
     private const int FoundInScript = 1000;
 
     public static KeyCommand[] All =>
     [
-        new("keys", 2, Effect.Reads, call => NamesOf(call, call.Keys.List(new(0, Glob.Checked(call[1]).Text(), null)))),
+        new("keys", 2, Effect.Reads, call => NamesOf(call, call.Keys.ListAtomically(new(0, Glob.Checked(call[1]).Text(), null)))),
         new("scan", -2, Effect.Reads, Scan),
         new("randomkey", 1, Effect.Reads, RandomKey),
         new("hscan", -3, Effect.Reads, call => ScanFields(call, KeyType.Hash)),
@@ -30,9 +30,9 @@ internal static class ScanCommands
         var cursor = CursorOf(call[1]);
         var options = Options.Of(call.Arguments.Skip(2), takesType: true);
         var request = new ListingRequest(cursor, options.Pattern?.Text(), options.Type);
-        var listing = call.Keys.List(call.IsInScript
-            ? request with { FoundMax = FoundInScript }
-            : request with { VisitedMax = options.Count, PagesMax = PagesMax });
+        var listing = call.IsInScript
+            ? call.Keys.ListAtomically(request with { FoundMax = FoundInScript })
+            : call.Keys.List(request with { VisitedMax = options.Count, PagesMax = PagesMax });
         return Page(listing.Next, NamesOf(call, listing));
     }
 

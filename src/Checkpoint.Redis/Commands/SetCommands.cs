@@ -32,7 +32,7 @@ internal static class SetCommands
         var before = set.Count;
         foreach (var member in call.Arguments.Skip(2))
             Add(set, member);
-        return set.Count - before;
+        return call.AnnounceIfAny("sadd", set.Count - before);
     }
 
     private static Reply Remove(Call call)
@@ -41,7 +41,7 @@ internal static class SetCommands
         var before = set.Count;
         foreach (var member in call.Arguments.Skip(2))
             set.Remove(member);
-        return before - set.Count;
+        return call.AnnounceIfAny("srem", before - set.Count);
     }
 
     private static Reply Move(Call call)
@@ -52,12 +52,14 @@ internal static class SetCommands
         var target = SetOf(call, call[2]);
         if (source.Get(call[3]) is null)
             return 0;
-        if (source != target)
-        {
-            source.Remove(call[3]);
-            Add(target, call[3]);
-        }
-
+        if (source == target)
+            return 1;
+        source.Remove(call[3]);
+        call.Announce("srem");
+        if (target.Get(call[3]) is not null)
+            return 1;
+        target.Put(call[3], default);
+        call.Keys.Announce(call[2], "sadd");
         return 1;
     }
 
@@ -69,6 +71,7 @@ internal static class SetCommands
         var set = SetOf(call, call[1]);
         var entries = RandomRanks.Of(call, count, set.Count).Select(set.At).ToList();
         entries.ForEach(entry => set.Remove(entry.Key));
+        call.AnnounceIfAny("spop", entries.Count);
         var members = entries.ConvertAll(MemberOf);
         return call.Count == 3 ? new Reply.Set(members) : members.FirstOrDefault(Reply.Nil);
     }

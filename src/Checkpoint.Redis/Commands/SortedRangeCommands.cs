@@ -41,7 +41,7 @@ internal static class SortedRangeCommands
     private static Reply Store(Call call)
     {
         var options = new Options(null, null).With(call.Arguments[5..], takesScores: false);
-        return SortedSetCommands.Store(call, call[1], [.. Select(call, call.Arguments[2..5], options)]);
+        return SortedSetCommands.Store(call, [.. Select(call, call.Arguments[2..5], options)]);
     }
 
     private static Reply Count(Call call, By by)
@@ -57,7 +57,7 @@ internal static class SortedRangeCommands
         var (first, count) = find(set);
         call.Keys.Charge((long)Math.Min(count, ChargedRemovalsMax) * RequestParser.ArgumentOverhead);
         set.RemoveRange(first, count);
-        return count;
+        return call.AnnounceIfAny(call[0].Keyword(), count);
     }
 
     /// <param name="arguments">The key and the two ends.</param>

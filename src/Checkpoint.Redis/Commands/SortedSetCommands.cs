@@ -24,13 +24,20 @@ internal static class SortedSetCommands
         ? new Reply.Pairs([.. members.SelectMany(member => (Reply[])[new Reply.Bulk(member.Member), new Reply.Real(member.Score)])])
         : new Reply.List([.. members.Select(member => new Reply.Bulk(member.Member))]);
 
-    /// <summary>Replaces a key, of whatever type, by a sorted set.</summary>
+    /// <summary>Replaces the command's first key, of whatever type, by a sorted set.</summary>
     /// <returns>The number of members.</returns>
-    public static int Store(Call call, byte[] name, List<ScoredMember> members)
+    public static int Store(Call call, List<ScoredMember> members)
     {
-        call.Keys.Replace(name).Delete();
-        var set = SetOf(call, name);
+        if (members.Count == 0)
+        {
+            call.Keys.Delete(call[1]);
+            return 0;
+        }
+
+        call.Keys.Replace(call[1]).Delete();
+        var set = SetOf(call, call[1]);
         members.ForEach(member => set.Put(member.Member, member.Score));
+        call.Announce(call[0].Keyword());
         return set.Count;
     }
 
@@ -41,6 +48,8 @@ internal static class SortedSetCommands
         var count = (int)Math.Min(wanted, set.Count);
         var members = call.Keys.Counted(set.Range(isHighest ? set.Count - count : 0, count, isHighest)).ToList();
         members.ForEach(member => set.Remove(member.Member));
+        if (count > 0)
+            call.Keys.Announce(name, isHighest ? "zpopmax" : "zpopmin");
         return RepliesOf(members, withScores: true);
     }
 
@@ -52,6 +61,7 @@ internal static class SortedSetCommands
         var members = call.Arguments.Skip(options.End).Chunk(2).Select(pair => new ScoredMember(pair[1], pair[0].Real())).ToList();
         var set = SetOf(call, call[1]);
         var counted = 0;
+        var changed = 0;
         var last = Reply.Nil;
         foreach (var (member, amount) in members)
         {
@@ -67,9 +77,11 @@ internal static class SortedSetCommands
             if (score == old)
                 continue;
             set.Put(member, score);
+            changed++;
             counted += old is null || options.CountsChanged ? 1 : 0;
         }
 
+        call.AnnounceIfAny(options.Increments ? "zincr" : "zadd", changed);
         return options.Increments ? last : counted;
     }
 
@@ -79,7 +91,7 @@ internal static class SortedSetCommands
         var before = set.Count;
         foreach (var member in call.Arguments.Skip(2))
             set.Remove(member);
-        return before - set.Count;
+        return call.AnnounceIfAny("zrem", before - set.Count);
     }
 
     private static Reply.List Pop(Call call, bool isHighest)

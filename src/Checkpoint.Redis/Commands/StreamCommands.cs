@@ -60,6 +60,7 @@ internal static class StreamCommands
         if (added < stream.Count)
             throw new ReplyException("ERR The entries_added specified in XSETID is smaller than the target stream length");
         stream.SetCounters(new(id, added ?? before.Added, deleted == default ? before.MaxDeletedId : deleted));
+        call.Announce("xsetid");
         return Reply.Ok;
     }
 
@@ -86,7 +87,8 @@ internal static class StreamCommands
         // The clock of this host may be behind that of the host that made the last id.
         var id = lowest.Value > last.Value ? lowest : last.Next;
         stream.Add(id, fields);
-        options.Trim(stream, call.Keys);
+        call.Announce("xadd");
+        call.AnnounceIfAny("xtrim", options.Trim(stream, call.Keys));
         return $"{id}";
     }
 
@@ -103,7 +105,7 @@ internal static class StreamCommands
         if (options.End < call.Count)
             throw ReplyException.Syntax;
         options.Check(mustTrim: true);
-        return options.Trim(StreamOf(call), call.Keys);
+        return call.AnnounceIfAny("xtrim", options.Trim(StreamOf(call), call.Keys));
     }
 
     private static Reply Delete(Call call)
@@ -115,7 +117,7 @@ internal static class StreamCommands
         var before = stream.Count;
         foreach (var id in ids)
             stream.Remove(id);
-        return before - stream.Count;
+        return call.AnnounceIfAny("xdel", before - stream.Count);
     }
 
     private static Reply Range(Call call, byte[] start, byte[] end, bool isReversed)

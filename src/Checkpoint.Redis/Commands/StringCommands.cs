@@ -44,15 +44,14 @@ internal static class StringCommands
         var key = call.Keys.ReadText(call[1]);
         var value = ValueOf(key);
         if (key.Exists && (options.Amount is not null || (options.Expiry == "persist" && key.ExpirationTime != AisTime.End)))
-            key.Expire(options.TimeOf(call), call.Keys.Now);
+            ExpiryCommands.ChangeExpiration(call, key, options.TimeOf(call));
         return value;
     }
 
     private static Reply GetAndDelete(Call call)
     {
-        var key = call.Keys.ReadText(call[1]);
-        var value = ValueOf(key);
-        key.DeleteIfExists();
+        var value = Get(call);
+        call.Keys.Delete(call[1]);
         return value;
     }
 
@@ -64,9 +63,15 @@ internal static class StringCommands
         if (options.Condition is not null && call.Keys.Find(call[1]).Exists != (options.Condition == "xx"))
             return old ?? Reply.Nil;
         if (options.Expiry == "keepttl")
+        {
             call.Keys.Find(call[1]).Set(call[2]);
+            call.Announce("set");
+        }
         else
+        {
             Put(call.Keys, call[1], call[2], time);
+        }
+
         return old ?? Reply.Ok;
     }
 
@@ -99,6 +104,7 @@ internal static class StringCommands
         var key = call.Keys.ReadText(call[1]);
         var sum = Sum(key.Exists ? key.Data.Span.Integer() : 0, amount);
         key.Set(Argument.Of(sum));
+        call.Announce("incrby");
         return sum;
     }
 
@@ -112,6 +118,7 @@ internal static class StringCommands
         var key = call.Keys.ReadText(call[1]);
         var sum = Argument.RealSum(key.Exists ? key.Data.Span : "0"u8, call[2], "ERR value is not a valid float");
         key.Set(sum);
+        call.Announce("incrbyfloat");
         return new Reply.Bulk(sum);
     }
 
@@ -173,6 +180,7 @@ internal static class StringCommands
         var length = Math.Max(key.Size, offset + bytes.Length);
         bytes.CopyTo(key.Edit((int)length, call.Keys.Charge)[(int)offset..]);
         key.OnEdited();
+        call.Announce(call[0].Keyword());
         return length;
     }
 
@@ -183,6 +191,11 @@ internal static class StringCommands
         var key = keys.Replace(name);
         key.Set(value);
         key.Expire(time, keys.Now);
+        keys.Announce(name, "set");
+        if (time != AisTime.End)
+            keys.Announce(name, "expire");
+        if (!key.Exists)
+            keys.Announce(name, "expired");
     }
 
     /// <summary>Of SET and GETEX. An option may be repeated, but not contradicted.</summary>

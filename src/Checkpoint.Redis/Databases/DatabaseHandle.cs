@@ -9,6 +9,8 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public IncarnationId Incarnation => opened.Incarnation;
 
+    public int Protocol => host.Protocol;
+
     public long MaxBytes { get; } = host.InFlightMaxBytes;
 
     public long ValueMaxBytes => long.CreateSaturating(opened.Attributes.MaxSectionSize);
@@ -39,7 +41,9 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public bool? TryIsBookkeeping(SectionId id, long first, long last) => session.TryIsBookkeeping(opened.Handle, id, first, last);
 
-    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => session.TrySnapshot(opened.Handle, ids);
+    public (long Deleted, long Applied)? TryLastDeletionOf(SectionId id) => session.TryLastDeletionOf(opened.Handle, id);
+
+    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId>? ids) => session.TrySnapshot(opened.Handle, ids);
 
     /// <summary>Only a lookup that prepares a snapshot has more elements than one call takes, and it need not see one state.</summary>
     public async Task<Fetched> LookupAsync(List<ReadElement> elements)

@@ -90,7 +90,10 @@ internal sealed class Evictor(IRedisHost host, TimeSpan timeout)
             return 0;
         var deletion = new ContentOp.Transaction(
             keys.ConvertAll(key => new SectionCondition(key.Id, key.Facts.Sequence)),
-            keys.ConvertAll(ContentOp (key) => new ContentOp.DeleteSection(key.Id)));
+            keys.ConvertAll(ContentOp (key) => new ContentOp.DeleteSection(key.Id)))
+        {
+            Events = KeyEventCodec.Encode(Enumerable.Range(0, keys.Count).Select(index => (index, "evicted")), handle),
+        };
         try
         {
             var isDeleted = await handle.CommitAsync(deletion);

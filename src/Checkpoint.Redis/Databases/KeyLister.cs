@@ -1,6 +1,6 @@
 namespace Checkpoint.Redis;
 
-/// <summary>Lists the keys of a database for one work. It goes page by page beside the queue, so it holds no write up.</summary>
+/// <summary>Lists keys for a SCAN or RANDOMKEY. It goes page by page beside the queue, so it holds no write up.</summary>
 internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
 {
     private const int KeysAtOnce = 1024;

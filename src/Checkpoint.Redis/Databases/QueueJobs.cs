@@ -93,7 +93,12 @@ internal sealed class QueueJobs(
     private async Task<QueueInput.Response> LookUpAsync(Batch batch)
     {
         var askedAt = database.ReadWallClock();
-        var fetched = await ((DatabaseHandle)batch.Reader!).LookupAsync(batch.Lookup!);
+        var handle = (DatabaseHandle)batch.Reader!;
+
+        // A scan waits until this host has the recent writes of all keys, and its last page is the shortest.
+        if (batch.ReadsAll)
+            await handle.ScanAsync(uint.MaxValue);
+        var fetched = await handle.LookupAsync(batch.Lookup!);
         return new QueueInput.LookedUp(batch, fetched, askedAt);
     }
 

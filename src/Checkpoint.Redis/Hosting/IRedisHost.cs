@@ -26,8 +26,11 @@ public interface IRedisHost
 
     HostId Self { get; }
 
-    /// <summary>The number of hosts in the last view that has started, without this one.</summary>
-    int OtherHosts { get; }
+    /// <summary>The cluster's host protocol. It is below 11 in a cluster of 0.9, until <c>checkpoint upgrade</c> has run.</summary>
+    int Protocol { get; }
+
+    /// <summary>The number of other hosts that have every acknowledged write of these checkpoints. Not for the event loop.</summary>
+    int CopiesOf(IEnumerable<CheckpointName> names);
 
     /// <summary>Those of the other hosts that may serve Redis clients.</summary>
     IReadOnlyList<HostId> Peers();
@@ -103,6 +106,10 @@ public interface IHostSession : IDisposable
     /// <returns>Null if it cannot tell without waiting.</returns>
     bool? TryIsBookkeeping(ulong handle, SectionId id, long first, long last);
 
-    /// <summary>Sections as this host has committed them. That state is recent enough only after a lookup of them.</summary>
-    ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId> ids);
+    /// <summary>The last update that may have deleted a section, and the last one that this host has applied.</summary>
+    /// <returns>Null if it cannot tell without waiting.</returns>
+    (long Deleted, long Applied)? TryLastDeletionOf(ulong handle, SectionId id);
+
+    /// <summary>Sections as this host has committed them, or all for null. That state is recent enough only after a lookup.</summary>
+    ISectionSnapshot? TrySnapshot(ulong handle, IReadOnlyCollection<SectionId>? ids);
 }

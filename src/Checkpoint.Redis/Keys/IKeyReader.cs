@@ -5,6 +5,9 @@ internal interface IKeyReader
 {
     IncarnationId Incarnation { get; }
 
+    /// <inheritdoc cref="IRedisHost.Protocol"/>
+    int Protocol { get; }
+
     /// <summary>Of one transaction.</summary>
     long MaxBytes { get; }
 
@@ -22,6 +25,9 @@ internal interface IKeyReader
     /// <inheritdoc cref="IHostSession.TryIsBookkeeping"/>
     bool? TryIsBookkeeping(SectionId id, long first, long last);
 
+    /// <inheritdoc cref="IHostSession.TryLastDeletionOf"/>
+    (long Deleted, long Applied)? TryLastDeletionOf(SectionId id);
+
     /// <inheritdoc cref="IHostSession.TrySnapshot"/>
-    ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids);
+    ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId>? ids);
 }

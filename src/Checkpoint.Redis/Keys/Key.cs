@@ -60,6 +60,12 @@ internal sealed class Key(SectionId id)
     /// <summary>It is changed, and by more than <see cref="KeyCommand.IsBookkeeping"/>.</summary>
     public bool IsWritten { get; private set; }
 
+    /// <summary>A transaction watches the absent key, and this host knows that it has stayed absent up to this update.</summary>
+    public long? WatchedUpTo { get; set; }
+
+    /// <summary>The place of its change in the run's transaction; null if it has none.</summary>
+    public int? ChangeIndex { get; set; }
+
     /// <summary>Set once a command has opened the key as a collection.</summary>
     public CollectionValue? Elements { get; private set; }
 

@@ -5,7 +5,7 @@ namespace Checkpoint.Redis;
 /// records how far the run can trust what it has read. Not thread-safe.
 /// </summary>
 /// <param name="fetched">Null in a first run.</param>
-/// <param name="snapshot">If it is given, the keys of the lookup are read from it.</param>
+/// <param name="snapshot">If it is given, the keys of the lookup are read from it, or all keys without a lookup.</param>
 internal sealed class KeySource(IKeyReader reader, Fetched? fetched, ISectionSnapshot? snapshot)
 {
     /// <summary>Each attempt waits for a millisecond at most.</summary>
@@ -65,6 +65,14 @@ internal sealed class KeySource(IKeyReader reader, Fetched? fetched, ISectionSna
         return isBookkeeping ?? true;
     }
 
+    /// <inheritdoc cref="IHostSession.TryLastDeletionOf" path="/summary"/>
+    public (long Deleted, long Applied) LastDeletionOf(SectionId id)
+    {
+        var last = reader.TryLastDeletionOf(id);
+        HasMissed |= last is null;
+        return last ?? default;
+    }
+
     private FoundSection? TryPeek(SectionId id, long offset, int length)
     {
         if (IsInSnapshot(id))
@@ -77,5 +85,5 @@ internal sealed class KeySource(IKeyReader reader, Fetched? fetched, ISectionSna
         return found;
     }
 
-    private bool IsInSnapshot(SectionId id) => snapshot is not null && fetched!.At(id, 0) is not null;
+    private bool IsInSnapshot(SectionId id) => snapshot is not null && (fetched is null || fetched.At(id, 0) is not null);
 }

@@ -41,6 +41,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     private readonly Dictionary<SectionId, Key> _keys = empty ?? [];
     private List<Key>? _opened;
     private List<ChannelMessage>? _messages;
+    private List<(Key Key, string Name)>? _events;
+    private SnapshotLister? _lister;
     private List<SectionId>? _sparse;
     private long? _timedSince;
     private int _steps;
@@ -54,8 +56,14 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     public IEnumerable<SectionId> Ids => _keys.Keys;
 
-    /// <summary>If it is given, the keys of the lookup are read from it.</summary>
+    /// <summary>If it is given, the keys of the lookup are read from it, or all keys without a lookup.</summary>
     public ISectionSnapshot? Snapshot { get; init; }
+
+    /// <exception cref="NeedsSnapshotException">The run has no snapshot of all keys.</exception>
+    public SnapshotLister Lister => _lister ??= new(Snapshot is { } all && fetched is null ? all : throw new NeedsSnapshotException());
+
+    /// <summary>The run has listed all keys and changes some, so a new key of any name makes its commit fail.</summary>
+    public bool DependsOnAllKeys => _lister is { HasReachedEnd: true } && HasChanges;
 
     /// <inheritdoc cref="KeySource.HasReadReplica"/>
     public bool HasReadReplica => Source.HasReadReplica;
@@ -121,6 +129,9 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
 
     private KeySource Source => field ??= new(reader, fetched, Snapshot);
+
+    /// <summary>A primary of 0.9 does not know <see cref="SectionCondition.AbsentSince"/>.</summary>
+    private bool KnowsAbsentSince => reader.Protocol >= ProtocolFor.RedisTransactions;
 
     private int KeysMax =>
         (int)Math.Clamp(MaxBytes / KeyOverheadBytes, ContentOp.Transaction.LargeCountMax, ContentOp.Transaction.ConditionsMax);
@@ -204,15 +215,21 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     }
 
     /// <summary>What WATCH remembers. Null if the run has written the key.</summary>
-    public SectionPosition? PositionOf(byte[] name) => Find(name) is { IsWritten: false, Stored: { } stored }
-        ? new(reader.Incarnation, stored.Sequence)
-        : null;
+    public SectionPosition? PositionOf(byte[] name)
+    {
+        if (Find(name) is not { IsWritten: false, Stored: { } stored } key)
+            return null;
+        return new(reader.Incarnation, key.Exists ? stored.Sequence : SectionCondition.AbsentSince(Source.LastDeletionOf(key.Id).Applied));
+    }
 
     /// <param name="watched">An earlier result of <see cref="PositionOf"/>.</param>
     public bool IsWrittenSince(byte[] name, SectionPosition? watched)
     {
-        if (PositionOf(name) is not { } present || watched is not { } earlier || present.Incarnation != earlier.Incarnation)
+        var key = Find(name);
+        if (key is not { IsWritten: false, Stored: { } present } || watched is not { } earlier || earlier.Incarnation != reader.Incarnation)
             return true;
+        if (new SectionCondition(key.Id, earlier.Sequence).Since is { } since)
+            return key.Exists || MayBeDeletedAfter(key, since);
         if (present.Sequence == earlier.Sequence)
             return false;
         return present.Sequence < earlier.Sequence || !Source.IsBookkeeping(IdOf(name), earlier.Sequence, present.Sequence);
@@ -220,13 +237,38 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     /// <summary>Keys of the database, with the changes of this run. The listing is made outside the run, so it is not atomic.</summary>
     /// <exception cref="ListingException">It has yet to be made.</exception>
-    public Listing List(ListingRequest request)
+    public Listing List(ListingRequest request) =>
+        WithChanges(Current.Work.Listings.GetValueOrDefault(request) ?? throw new ListingException(request), request);
+
+    /// <summary>Keys of the database, with the changes of this run, in the state in which it reads all other keys.</summary>
+    /// <inheritdoc cref="Lister" path="/exception"/>
+    public Listing ListAtomically(ListingRequest request)
     {
-        var listing = Current.Work.Listings.GetValueOrDefault(request) ?? throw new ListingException(request);
-        var ids = listing.Ids.Where(id => _keys.GetValueOrDefault(id) is not { IsChanged: true, Exists: false });
-        if (listing.Next == 0)
-            ids = ids.Union(_keys.Values.Where(key => key is { IsChanged: true, Exists: true } && request.Chooses(key.Id, key.Type)).Select(key => key.Id));
-        return listing with { Ids = [.. ids] };
+        var (next, sections) = Lister.Show(request, MaxBytes);
+
+        // Reading such a key asks the primary. Keys that fall due later are listed, because among very many there is always another one.
+        foreach (var (id, _) in sections.Where(section => section.Facts.ExpirationTime <= Current.Work.FirstRunAt))
+            Load(id.Bytes.ToArray(), 0);
+        return WithChanges(new(next, [.. sections.Select(section => section.Id)]), request);
+    }
+
+    /// <summary>A keyspace event of Redis, for a key that the command has changed. If it has emptied a collection, "del" follows.</summary>
+    public void Announce(byte[] name, string keyEvent)
+    {
+        var key = _keys[new(name)];
+        _events ??= [];
+        _events.Add((key, keyEvent));
+        if (key is { Exists: true, Elements.Exists: false })
+            _events.Add((key, "del"));
+    }
+
+    /// <returns>Whether the key existed.</returns>
+    public bool Delete(byte[] name)
+    {
+        var existed = Find(name).DeleteIfExists();
+        if (existed)
+            Announce(name, "del");
+        return existed;
     }
 
     /// <summary>The message goes out with the commit.</summary>
@@ -323,7 +365,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         foreach (var (id, key) in _keys)
         {
             if (key.Stored is { } stored)
-                conditions.Add(new(id, stored.Sequence));
+                conditions.Add(new(id, key.WatchedUpTo is { } since ? SectionCondition.AbsentSince(since) : stored.Sequence));
             if (key.HasChangedElements && !limits.NotRebuilt.Contains(id))
                 key.Elements!.RebuildIfSparse((MaxBytes - Bytes) / 4);
             var maxBytes = limits.MaxBytes + (key.IsOnlyConsumed ? limits.ConsumerReserveBytes : 0);
@@ -331,6 +373,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             OnlyConsumes &= change is null || key.IsOnlyConsumed;
             if (change is ContentOp.Patch && key.Elements!.NeedsCompaction)
                 (_sparse ??= []).Add(id);
+            key.ChangeIndex = change is null ? null : changes.Count;
             if (change is not null)
                 changes.Add(change);
             if (change is not null && !key.IsWritten)
@@ -347,7 +390,9 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (changes.Count > ContentOp.Transaction.LargeCountMax)
             throw new LimitException(
                 $"a command, script or transaction may change {ContentOp.Transaction.LargeCountMax} keys: {LimitException.SmallerSteps}");
-        return new(conditions, changes) { Messages = _messages ?? [], Bookkeeping = bookkeeping };
+        conditions.AddRange(ConditionsOfListings());
+        var events = changes.Count > 0 ? KeyEventCodec.Encode(EventsOfChanges(), reader) : null;
+        return new(conditions, changes) { Messages = _messages ?? [], Bookkeeping = bookkeeping, Events = events };
     }
 
     private static bool HasManyRanges(Key key, int earlierLookups) => key.WantedRanges.Count > (earlierLookups < LookupsMax ? RangesMax : 0);
@@ -357,6 +402,39 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         : throw new LimitException(
             $"a key must have 1 to {SectionId.LengthMaxBytes} bytes, and this one has {name.Length}",
             name.Length == 0 ? "ERR" : LimitException.Prefix);
+
+    /// <summary>This host answers for the updates that it has applied, and the condition of the commit for the later ones.</summary>
+    private bool MayBeDeletedAfter(Key key, long sequence)
+    {
+        var (deleted, applied) = Source.LastDeletionOf(key.Id);
+        if (deleted > sequence)
+            return true;
+        if (KnowsAbsentSince)
+            key.WatchedUpTo ??= applied;
+        return false;
+    }
+
+    private Listing WithChanges(Listing listing, ListingRequest request)
+    {
+        var ids = listing.Ids.Where(id => _keys.GetValueOrDefault(id) is not { IsChanged: true, Exists: false });
+        var written = _keys.Values.Where(key => key is { IsChanged: true, Exists: true } && request.Chooses(key.Id, key.Type));
+        return listing with { Ids = [.. listing.Next == 0 ? ids.Union(written.Select(key => key.Id)) : ids] };
+    }
+
+    private IEnumerable<SectionCondition> ConditionsOfListings()
+    {
+        if (!DependsOnAllKeys)
+            return [];
+        var unread = Lister.ShownKeys.Where(shown => _keys.GetValueOrDefault(shown.Id)?.Stored is null);
+        return KnowsAbsentSince ? unread.Prepend(Lister.NoNewKey) : unread;
+    }
+
+    private IEnumerable<(int Change, string Name)> EventsOfChanges()
+    {
+        foreach (var (key, name) in _events ?? [])
+            if (key.ChangeIndex is { } index)
+                yield return (index, name);
+    }
 
     /// <summary>Most runs end before they read the clock.</summary>
     private void CountStep()

@@ -126,6 +126,9 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     /// <summary>Of its listings and its runs on the thread pool together. A run on the event loop is too short to count.</summary>
     public TimeSpan RunTime { get; set; }
 
+    /// <summary>The wall clock of its first run.</summary>
+    public long? FirstRunAt { get; private set; }
+
     /// <summary>They are made once, and serve all its runs.</summary>
     public Dictionary<ListingRequest, Listing> Listings => field ??= [];
 
@@ -142,6 +145,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
         if (IsRefused)
             return;
 
+        FirstRunAt ??= keys.Now;
         LastRun = new(this);
         keys.Current = LastRun;
         Reply = keys.IsOnLoop ? run(keys) : RunTimed(keys);

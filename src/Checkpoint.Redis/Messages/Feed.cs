@@ -72,7 +72,8 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
     }
 
     private static long BytesOf(SessionProtocol.Changed update) =>
-        update.Messages.Sum(message => message.Bytes) + update.Changes.Sum(change => (long)UpdateOverheadBytes + change.Id.Length);
+        update.Messages.Sum(message => message.Bytes) + update.Changes.Sum(change => (long)UpdateOverheadBytes + change.Id.Length)
+        + (update.Announcing is { } announcing ? UpdateOverheadBytes + ContentOpCodec.SizeHint(announcing) : 0);
 
     private async Task StartAsync(Func<Task<DatabaseHandle?>> open)
     {
@@ -148,9 +149,8 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
 
     private void Deliver(SessionProtocol.Changed update)
     {
-        var writes = update.Changes.Where(change => !change.IsBookkeeping).DistinctBy(change => change.Id);
         foreach (var (number, subscriptions) in _keyEvents)
-            foreach (var message in writes.SelectMany(change => KeyEvents.MessagesOf(change, number)))
+            foreach (var message in KeyEvents.MessagesOf(update, number))
                 Deliver(message, subscriptions);
         foreach (var message in update.Messages)
             Deliver(message, Channels);

@@ -11,6 +11,9 @@ internal sealed class Batch(List<Work> works)
     /// <summary>Its first command should not wait long for the scripts behind it.</summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>A host that is busy gives a snapshot after a few lookups, and one without a complete replica never does.</summary>
+    private const int SnapshotAttemptsMax = 100;
+
     private Fetched? _fetched;
     private long _fetchedAt;
     private int _lookups;
@@ -35,6 +38,9 @@ internal sealed class Batch(List<Work> works)
 
     /// <summary>Its client has given up, and its only command has been answered. The response to its request is ignored.</summary>
     public bool IsDropped { get; set; }
+
+    /// <summary>Its only command lists keys, so it runs on a snapshot of all, and its lookups wait for the writes of all.</summary>
+    public bool ReadsAll { get; private set; }
 
     /// <summary>Of the last run.</summary>
     public Keyspace Keys { get; private set; } = null!;
@@ -82,8 +88,9 @@ internal sealed class Batch(List<Work> works)
 
     private void RunOnce(long now, bool isOnLoop)
     {
-        using var snapshot = _readsSnapshot ? Reader!.TrySnapshot(_fetched!.Ids) : null;
-        var fetched = _readsSnapshot && snapshot is null ? null : _fetched;
+        var needsSnapshot = ReadsAll || _readsSnapshot;
+        using var snapshot = needsSnapshot ? Reader!.TrySnapshot(ReadsAll ? null : _fetched!.Ids) : null;
+        var fetched = ReadsAll || (_readsSnapshot && snapshot is null) ? null : _fetched;
         Keys = new(Reader!, fetched, fetched is null ? now : _fetchedAt) { IsOnLoop = isOnLoop, Snapshot = snapshot };
         Lookup = null;
         Transaction = null;
@@ -102,6 +109,10 @@ internal sealed class Batch(List<Work> works)
         {
             PrepareLookup();
         }
+        catch (NeedsSnapshotException) when (works.Count == 1)
+        {
+            PrepareSnapshotOfAll();
+        }
         catch (WireFormatException damage)
         {
             Failure = LimitException.Damaged(damage);
@@ -109,9 +120,22 @@ internal sealed class Batch(List<Work> works)
         catch (Exception failure)
         {
             Failure = failure;
-            if (failure is not (NeedsPoolException or WaitException or LimitException or ReplyException))
+            if (failure is not (NeedsPoolException or NeedsSnapshotException or WaitException or LimitException or ReplyException))
                 (Bugs ??= []).Add(failure);
         }
+    }
+
+    private void PrepareSnapshotOfAll()
+    {
+        if (_lookups >= SnapshotAttemptsMax)
+        {
+            Failure = new ReplyException(Reply.Error.TryAgain("this host is catching up, or has quarantined the database"));
+            return;
+        }
+
+        ReadsAll = true;
+        works[0].NeedsPool = true;
+        Lookup = [];
     }
 
     private void PrepareLookup()
@@ -146,7 +170,7 @@ internal sealed class Batch(List<Work> works)
             count = works.Count;
             throw;
         }
-        catch (Exception ended) when (ended is not WaitException && Keys.NeedsLookup)
+        catch (Exception ended) when (ended is not (WaitException or NeedsSnapshotException) && Keys.NeedsLookup)
         {
             // It has run on wrong values, or lacks some. The run after the lookup decides.
         }

@@ -423,7 +423,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     {
         var first = batch.Works[0];
         var transaction = batch.Transaction!;
-        var isSlow = batch.Keys.IsLarge || batch.RunTime > SlowRun;
+        var isSlow = batch.Keys.IsLarge || batch.Keys.DependsOnAllKeys || batch.RunTime > SlowRun;
         if (isSlow)
             transaction = transaction with { RetryTime = RetryTimeFactor * AisTime.FromTimeSpan(batch.RunTime) };
         var asksPriority = first.HasAskedPriority || (!transaction.IsEmpty && (isSlow || first.Conflicts >= ConflictsBeforePriority));

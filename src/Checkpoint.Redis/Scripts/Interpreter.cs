@@ -138,8 +138,15 @@ internal sealed class Interpreter : IDisposable
     {
         null => new Reply.Error("ERR Lua redis lib command arguments must be strings or integers"),
         [] => new Reply.Error("ERR Please specify at least one argument for this redis lib call"),
-        var arguments => _execute!(arguments),
+        var arguments => Execute(arguments),
     };
+
+    /// <summary>A command such as KEYS can take long without an instruction, so the time is checked before each.</summary>
+    private Reply Execute(byte[][] command)
+    {
+        Spend(0);
+        return _execute!(command);
+    }
 
     private Reply ReportMissing()
     {

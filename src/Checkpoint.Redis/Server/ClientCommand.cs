@@ -67,7 +67,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
     }.ToFrozenDictionary(command => command.Name);
 
     /// <summary>It may run on the event loop.</summary>
-    public bool IsQuick { get; } = Name is "ping" or "echo" or "multi" or "exec" or "discard" or "watch" or "unwatch" or "wait";
+    public bool IsQuick { get; } = Name is "ping" or "echo" or "multi" or "exec" or "discard" or "watch" or "unwatch";
 
     /// <summary>In lower case; a subcommand follows a bar.</summary>
     public static string NameOf(byte[][] arguments)

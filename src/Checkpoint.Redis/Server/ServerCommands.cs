@@ -57,12 +57,12 @@ internal static class ServerCommands
         return new Reply.Verbatim(string.Join("\r\n", chosen.Select(section => $"# {string.Join("\r\n", section)}\r\n")));
     }
 
-    /// <summary>A write is acknowledged only when every host has it, so there is nothing to wait for.</summary>
+    /// <summary>A write is acknowledged only when every host with a full replica has it, so there is nothing to wait for.</summary>
     public static Reply Wait(Client client, byte[][] arguments)
     {
         arguments[1].Integer();
         Timeouts.OfMilliseconds(arguments[2]);
-        return client.Server.Host.OtherHosts;
+        return client.Server.Host.CopiesOf(client.Account!.Grants.Select(grant => grant.Checkpoint));
     }
 
     public static Reply Configuration(Client client, byte[][] arguments)
@@ -87,16 +87,18 @@ internal static class ServerCommands
     }
 
     /// <summary>Libraries turn keyspace notifications on this way. Here a subscription does that, so there is nothing to change.</summary>
-    /// <remarks>Spring Session does not start unless "Egx" is accepted, so only the operator hears of the events that will not come.</remarks>
     public static Reply Configure(Client client, byte[][] arguments)
     {
         if (arguments.Length != 4 || arguments[2].Keyword() != "notify-keyspace-events")
             throw ReplyException.Refusal("CONFIG SET knows only notify-keyspace-events: a host's settings are in its file");
         var flags = arguments[3].Quoted();
-        if (!flags.All($"{KeyEvents.Flags}eA".Contains))
+        if (!flags.All("AKEg$lshzxetd".Contains))
             throw new ReplyException(KeyEvents.OnlyThese);
-        if (!flags.All("xKE".Contains))
-            client.Statistics.OnError(arguments, KeyEvents.OnlyThese);
+
+        // Spring Session does not start unless "Egx" is accepted, so in a cluster of 0.9 only the operator hears of missing events.
+        if (client.Server.Host.Protocol < ProtocolFor.RedisTransactions && !flags.All("xKE".Contains))
+            client.Statistics.OnError(
+                arguments, new("ERR until 'checkpoint upgrade', the only keyspace events are set, del and expired", ErrorKind.Refusal));
         return Reply.Ok;
     }
 

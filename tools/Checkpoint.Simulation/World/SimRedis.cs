@@ -223,7 +223,7 @@ public sealed class SimRedis(SimWorld world)
             return;
         if (command.Watch is not null && done.Reply is Reply.Null)
             Aborted++;
-        else if (command.Watch is not null && command.LastRun!.Position != command.Watch.Position)
+        else if (command.Watch is { Value: not null } && command.LastRun!.Position != command.Watch.Position)
             PassedBookkeeping++;
         Written += command.IsWrite ? 1 : 0;
         Succeeded.Add(command.Name);

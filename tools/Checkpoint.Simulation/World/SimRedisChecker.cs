@@ -21,6 +21,9 @@ internal sealed class SimRedisChecker(SimWorld world)
     /// <summary>The state after each update.</summary>
     private readonly Dictionary<long, RedisState> _bySequence = [];
 
+    /// <summary>The last update whose commands have written each key, even if they have left it absent.</summary>
+    private readonly Dictionary<string, long> _writtenAt = [];
+
     /// <summary>The index of the newest state that a reply has shown.</summary>
     private int _known;
 
@@ -41,7 +44,7 @@ internal sealed class SimRedisChecker(SimWorld world)
         else if (_commits.GetValueOrDefault((update.Writer, update.Number)) is { } runs)
         {
             _states.Add(_states[^1]);
-            runs.ForEach(Apply);
+            runs.ForEach(run => Apply(run, sequence));
             CheckStrings((ContentOp.Transaction)update.Op);
         }
 
@@ -49,7 +52,7 @@ internal sealed class SimRedisChecker(SimWorld world)
     }
 
     public SimRedisWatch WatchOf(string key, SectionPosition position) =>
-        new(key, position, position.Sequence == SectionCondition.Absent ? null : _bySequence[position.Sequence][key]);
+        new(key, position, position.Sequence < 0 ? null : _bySequence[position.Sequence][key]);
 
     /// <summary>No host applies a commit that changes nothing, such as one whose pops take all that it pushes onto empty lists.</summary>
     public void OnAcknowledged(SessionId session, ulong number)
@@ -126,8 +129,17 @@ internal sealed class SimRedisChecker(SimWorld world)
         Expired += keys.Count;
     }
 
-    private void Apply(SimRedisRun run)
+    private void CheckAbsence(SimRedisRun run)
     {
+        if (run.Command.Watch is not { Position: { } position } watch || run.Text == SimRedisModel.Nil)
+            return;
+        if (_writtenAt.GetValueOrDefault(watch.Key) > new SectionCondition(default, position.Sequence).Since)
+            world.Checker.Fail("X14", $"{run}, although {watch.Key} has come and gone since its WATCH");
+    }
+
+    private void Apply(SimRedisRun run, long sequence)
+    {
+        CheckAbsence(run);
         var command = run.Command;
         var model = new SimRedisModel(_states[^1], run);
         var expected = model.Execute();
@@ -143,7 +155,10 @@ internal sealed class SimRedisChecker(SimWorld world)
             world.Checker.Fail("X5", $"{command} is applied after a later one of its connection");
         command.AppliedRun = run;
         foreach (var key in model.Changed)
+        {
+            _writtenAt[key] = sequence;
             OnWritten(key, command);
+        }
     }
 
     private void OnWritten(string key, SimRedisCommand command)

@@ -32,6 +32,8 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
 
     public IncarnationId Incarnation => incarnation;
 
+    public int Protocol => host.Gate.Protocol;
+
     public long MaxBytes => 1 << 20;
 
     public long CollectionMaxBytes => ValueMaxBytes;
@@ -58,7 +60,10 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
     public bool? TryIsBookkeeping(SectionId id, long first, long last) =>
         world.Random.Chance(0.1) ? null : host.Gate.TryIsBookkeeping(incarnation, id, first, last);
 
-    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId> ids) => host.Gate.TrySnapshot(incarnation, ids);
+    public (long Deleted, long Applied)? TryLastDeletionOf(SectionId id) =>
+        world.Random.Chance(0.1) ? null : host.Gate.TryLastDeletionOf(incarnation, id);
+
+    public ISectionSnapshot? TrySnapshot(IReadOnlyCollection<SectionId>? ids) => host.Gate.TrySnapshot(incarnation, ids);
 
     /// <param name="arrivedAt">By the host's clock.</param>
     public Work Add(SimRedisCommand command, CommandSource source, long arrivedAt, Action<Work> answered)

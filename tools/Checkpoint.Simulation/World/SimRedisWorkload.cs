@@ -36,7 +36,7 @@ internal sealed class SimRedisWorkload(SimWorld world)
     public string[] NextTransaction(bool mayPush) =>
         [NextCommand(mayPush), Random.Chance(0.2) ? NextWait() : NextCommand(mayPush), NextCommand(mayPush)];
 
-    public string NextWatched() => Random.Chance(0.6) ? Jobs : Random.Pick(Keys);
+    public string NextWatched() => Random.Chance(0.5) ? Jobs : Random.Pick(Random.Chance(0.6) ? Lists : Keys);
 
     public string NextWait()
     {
