@@ -100,7 +100,9 @@ public sealed class CheckpointActor : UntypedPersistentActor
         // No error: when an entity moves, two runs may write at a time, and the journal takes one's row.
         Log.Warning("{0}: the journal did not confirm {1}, the next run reads what it has: {2}", _machine.Name, @event.GetType().Name, cause.Message);
         _node.Counters.JournalFailure = cause.Message;
-        Step(new EntityInput.NotStored(_node.ProvesUnwritten(cause), $"the journal did not confirm {@event.GetType().Name}: {cause.Message}"));
+        var reason = $"the journal did not confirm {@event.GetType().Name}: {cause.Message}";
+        var isFull = cause.GetBaseException() is CheckpointException { Status: AisStatus.NoResources };
+        Step(new EntityInput.NotStored(_node.ProvesUnwritten(cause), reason, isFull));
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)

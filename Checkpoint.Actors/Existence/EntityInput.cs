@@ -34,7 +34,8 @@ public abstract record EntityInput
 
     /// <summary>The journal did not confirm them, or refused them. Nothing but <see cref="Stopped"/> comes after it: the next run reads what the journal has.</summary>
     /// <param name="IsUnwritten">It is sure that none of them is there.</param>
-    public sealed record NotStored(bool IsUnwritten, string Reason) : EntityInput;
+    /// <param name="IsFull">The journal is in the hosts' memory, which has no room for a new name.</param>
+    public sealed record NotStored(bool IsUnwritten, string Reason, bool IsFull = false) : EntityInput;
 
     /// <summary>Answer to <see cref="EntityEffect.DeleteRows"/>. Rows that could not be deleted are more to read at the next start, no more.</summary>
     public sealed record RowsDeleted(long ToSequence) : EntityInput;

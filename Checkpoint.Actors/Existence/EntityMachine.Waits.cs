@@ -60,7 +60,9 @@ internal sealed partial class EntityMachine
     private void OnNotStored(Wait.Rows rows, EntityInput.NotStored failure)
     {
         _mayHaveWritten = !failure.IsUnwritten;
-        if ((failure.IsUnwritten ? rows.IfRefused : rows.IfLost) == AisStatus.TryAgain)
+        if (failure is { IsUnwritten: true, IsFull: true } && _commands.Current is CheckpointProtocol.Open && rows.Events[^1] is Created)
+            Refuse(AisStatus.NoResources, failure.Reason);
+        else if ((failure.IsUnwritten ? rows.IfRefused : rows.IfLost) == AisStatus.TryAgain)
             Refuse(AisStatus.TryAgain, failure.Reason);
         else
             AnswerUnknown(failure.Reason);

@@ -36,7 +36,10 @@ public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeP
         return answer.Result is QueryResult.Listed listed ? listed.Ids.Select(id => Encoding.UTF8.GetString(id.Bytes.Span)) : throw Failure(answer, isUnwritten: true);
     }
 
-    private static RegisterException Failure(IReply answer, bool isUnwritten) => new($"the journal in the cluster answers {answer.Status}: {answer.Reason}", isUnwritten);
+    private static RegisterException Failure(IReply answer, bool isUnwritten) => new(
+        $"the journal in the cluster answers {answer.Status}: {answer.Reason}",
+        isUnwritten,
+        new CheckpointException(answer.Status, answer.Reason));
 
     private long EndOf(bool mayExpire) => mayExpire ? AisTime.Now(clock) + AisTime.FromTimeSpan(kept) : AisTime.End;
 

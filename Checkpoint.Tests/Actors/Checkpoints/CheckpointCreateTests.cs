@@ -130,6 +130,17 @@ public sealed class CheckpointCreateTests : EntityActorTests
         await DoneAsync(new Unlink(Name, 5, NoDeadline));
     }
 
+    [Fact(DisplayName = "A journal in a full cluster: a creation is NO_RESOURCES, so that no program retries it without end")]
+    public async Task Journal_is_full()
+    {
+        StartEntity();
+        await DescribeAsync();
+
+        Journal.Refuse("no room for a name", new CheckpointException(AisStatus.NoResources, "the memory is full"));
+
+        await RefusedAsync(AisStatus.NoResources, Some.Create(OnA));
+    }
+
     [Fact(DisplayName = "A journal that cannot be read: what came meanwhile was not begun, TRY_AGAIN")]
     public async Task Journal_away()
     {

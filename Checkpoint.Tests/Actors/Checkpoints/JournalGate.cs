@@ -40,7 +40,7 @@ internal sealed class JournalGate
     public void Fail(string? reason) => _failure = reason is null ? null : new InvalidOperationException(reason);
 
     /// <summary>The next writes fail with what proves that nothing was written.</summary>
-    public void Refuse(string reason) => _failure = new UnwrittenException(reason);
+    public void Refuse(string reason, Exception? cause = null) => _failure = new UnwrittenException(reason, cause);
 
     /// <summary>The next recoveries fail, until null.</summary>
     public void FailReads(string? reason) => _readFailure = reason is null ? null : new InvalidOperationException(reason);
@@ -61,7 +61,7 @@ internal sealed class JournalGate
     }
 }
 
-internal sealed class UnwrittenException(string reason) : Exception(reason);
+internal sealed class UnwrittenException(string reason, Exception? cause) : Exception(reason, cause);
 
 /// <summary>Akka's own journal in memory, behind a gate.</summary>
 public sealed class GatedJournal : MemoryJournal

@@ -204,6 +204,7 @@ public sealed class KubernetesJournalSpecs : RegisterJournalSpecs
                 await (await Registers.Entities.ReadAsync($"{name}")).TryReplaceAsync(new byte[10_000], mayExpire: false);
         });
         Assert.True(refused.IsUnwritten, refused.Message);
+        Assert.Equal(AisStatus.NoResources, Assert.IsType<CheckpointException>(refused.InnerException).Status);
 
         writer.Tell(new string('b', 20_000));
 

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Files;
-using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Export;
 
