@@ -133,9 +133,15 @@ public sealed class CheckpointClient : ICheckpointClient
     {
         var wanted = (attributes ?? CheckpointAttributes.Default).ToCreationAttributes();
         var opened = await OpenExactlyAsync(name, wanted, access, cancel).ConfigureAwait(false);
-        if (attributes is not null)
-            await _ignoredRetentions.CheckAsync(this, opened, attributes.Retention).ConfigureAwait(false);
-        return opened;
+        if (ActiveNames.Checkpoint.Equals(name))
+            return opened; // Its retention is fixed.
+        var raised = opened.Attributes with { NamedRetention = attributes?.NamedRetention };
+        var raise = new OwnerRaise(this, opened, raised, warning => Warn(this, warning))
+        {
+            MayRead = access.HasFlag(OpenFlags.Read),
+            Ignored = _ignoredRetentions,
+        };
+        return await raise.RunAsync(cancel).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

@@ -27,11 +27,15 @@ public static class CheckpointOwner
     }
 
     /// <summary>
-    /// For an application that has named no attributes. An existing checkpoint may be another program's, and stays as it is.
+    /// For an application that has named no attributes. An existing checkpoint may be another program's, and keeps its limits.
     /// </summary>
-    internal static async ValueTask<ICheckpoint> OpenAsItIsAsync(this ICheckpointClient client, CheckpointName name) =>
-        await client.TryOpenAsync(name, Access).ConfigureAwait(false)
-        ?? await OpenAsync(client, name, CheckpointAttributes.Default, CancellationToken.None).ConfigureAwait(false);
+    internal static async ValueTask<ICheckpoint> OpenAsItIsAsync(this ICheckpointClient client, CheckpointName name)
+    {
+        var opened = await client.TryOpenAsync(name, Access).ConfigureAwait(false)
+            ?? await OpenAsync(client, name, CheckpointAttributes.Default, CancellationToken.None).ConfigureAwait(false);
+        var unchanged = opened.Attributes with { NamedRetention = null };
+        return await RaiseAsync(client, opened, unchanged, warn: null, CancellationToken.None).ConfigureAwait(false);
+    }
 
     /// <summary>For a leader job that has named no attributes. Its progress must outlast any outage, but existing limits stay.</summary>
     internal static async ValueTask<ICheckpoint> OpenAndKeepAsync(
@@ -42,28 +46,16 @@ public static class CheckpointOwner
         return await RaiseAsync(client, opened, opened.Attributes with { Retention = forever }, warn: null, cancel).ConfigureAwait(false);
     }
 
-    private static async ValueTask<ICheckpoint> RaiseAsync(
-        ICheckpointClient client, ICheckpoint opened, CheckpointAttributes attributes, Action<string>? warn, CancellationToken cancel)
-    {
-        warn ??= warning => CheckpointClient.Warn(client, warning);
-        try
-        {
-            await new OwnerRaise(client, opened, attributes, warn).StartAsync(cancel).ConfigureAwait(false);
-            return opened;
-        }
-        catch
-        {
-            await opened.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
+    private static ValueTask<ICheckpoint> RaiseAsync(
+        ICheckpointClient client, ICheckpoint opened, CheckpointAttributes attributes, Action<string>? warn, CancellationToken cancel) =>
+        new OwnerRaise(client, opened, attributes, warn ?? (warning => CheckpointClient.Warn(client, warning))).RunAsync(cancel);
 
     private static async ValueTask<ICheckpoint> OpenAsync(
         ICheckpointClient client, CheckpointName name, CheckpointAttributes wanted, CancellationToken cancel)
     {
         try
         {
-            // The public call would warn of the retention that is about to be raised.
+            // The public call would look at the retention a second time.
             return client is CheckpointClient own
                 ? await own.OpenExactlyAsync(name, wanted.ToCreationAttributes(), Access, cancel).ConfigureAwait(false)
                 : await client.OpenOrCreateAsync(name, wanted, Access, cancel).ConfigureAwait(false);

@@ -2,7 +2,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
 
-/// <summary>Raises the retention and the limits of an open checkpoint to those of its owner, and retries until that is done.</summary>
+/// <summary>Raises the retention and the limits of an open checkpoint as its open asks, and retries until that is done.</summary>
 internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, CheckpointAttributes wanted, Action<string> warn)
 {
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
@@ -11,12 +11,32 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
     private bool _hasRetention;
     private AisStatus _lastWarned = AisStatus.Ok;
 
+    /// <summary>Whether the handle may ask for the checkpoint's status.</summary>
+    public bool MayRead { get; init; } = true;
+
+    /// <summary>Is asked before a warning that the checkpoint keeps a longer retention; null always warns.</summary>
+    public IgnoredRetentions? Ignored { get; init; }
+
     private LimitSet Present => opened.Attributes.ToLimits().ToLimitSet();
 
     public static TimeProvider ClockOf(ICheckpointClient client) => (client as CheckpointClient)?.Options.Clock ?? TimeProvider.System;
 
-    /// <summary>Ends after the first attempt.</summary>
-    public async ValueTask StartAsync(CancellationToken cancel)
+    /// <summary>Ends after the first attempt. If that throws, the checkpoint is closed.</summary>
+    public async ValueTask<ICheckpoint> RunAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await StartAsync(cancel).ConfigureAwait(false);
+            return opened;
+        }
+        catch
+        {
+            await opened.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async ValueTask StartAsync(CancellationToken cancel)
     {
         foreach (var limit in Present.Above(_limits))
             warn($"Checkpoint '{opened.Name}' keeps {limit.Name} {limit.Value}, not {limit.Other}, because limits are never lowered.");
@@ -72,22 +92,37 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
     private async ValueTask RaiseRetentionAsync(CancellationToken cancel)
     {
         var present = await RetentionAsync(cancel).ConfigureAwait(false);
-        var order = AisTime.FromTimeSpan(wanted.Retention).CompareTo(AisTime.FromTimeSpan(present));
-        if (order > 0)
+        var (has, wants) = (AisTime.FromTimeSpan(present), AisTime.FromTimeSpan(wanted.Retention));
+        var isNamed = wanted.NamedRetention is not null;
+        if (RetentionRaise.IsDue(has, isNamed ? wants : null))
         {
-            await opened.SetRetentionAsync(wanted.Retention, cancel).ConfigureAwait(false);
-            TellRaised($"Retention from {ModelConversions.RetentionText(present)} to {ModelConversions.RetentionText(wanted.Retention)}");
+            var raising = await RetentionRaise.OpenAsync(client, opened, cancel).ConfigureAwait(false);
+            await using (raising.ConfigureAwait(false))
+                await raising.SetRetentionAsync(wanted.Retention, cancel).ConfigureAwait(false);
+            var change = $"Retention from {ModelConversions.RetentionText(present)} to {ModelConversions.RetentionText(wanted.Retention)}";
+            if (isNamed)
+                TellRaised(change);
+            else
+                TellFormerDefault(change);
         }
-
-        if (order < 0)
+        else if (isNamed && wants < has && Ignored?.IsNews(opened, wanted.Retention) != false)
+        {
             warn($"Checkpoint '{opened.Name}' keeps Retention {ModelConversions.RetentionText(present)}, not {wanted.Retention}. "
                 + "Shorten it with 'checkpoint retention'.");
+        }
     }
 
     /// <summary>A collocated checkpoint has no status while it lacks an active replica.</summary>
-    private async ValueTask<TimeSpan> RetentionAsync(CancellationToken cancel) => wanted.Flags.IsCollocated()
+    private async ValueTask<TimeSpan> RetentionAsync(CancellationToken cancel) => wanted.Flags.IsCollocated() || !MayRead
         ? (await client.DescribeAsync(opened.Name, cancel).ConfigureAwait(false)).Retention
         : (await opened.GetStatusAsync(cancel).ConfigureAwait(false)).Attributes.Retention;
+
+    /// <summary>The program has not asked for this raise, so it is told even if it has no log.</summary>
+    private void TellFormerDefault(string change)
+    {
+        var tell = (client as CheckpointClient)?.Raised ?? warn;
+        tell($"Raised {change} for checkpoint '{opened.Name}', because one hour was the default of 0.9.");
+    }
 
     private IEnumerable<string> LimitChanges() =>
         _limits.Above(Present).Select(limit => $"{limit.Name} from {limit.Other} to {limit.Value}");
@@ -99,7 +134,7 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
     {
         var changes = LimitChanges().ToList();
         if (!_hasRetention)
-            changes.Add($"Retention to {ModelConversions.RetentionText(wanted.Retention)}");
+            changes.Add(wanted.NamedRetention is { } named ? $"Retention to {ModelConversions.RetentionText(named)}" : "Retention");
         var next = mayPass ? "It is used as it is until a retry succeeds" : "It is used as it is";
         warn($"Could not raise {string.Join(", ", changes)} for checkpoint '{opened.Name}': {refused.Reason}. {next}.");
     }

@@ -42,7 +42,12 @@ public sealed class CheckpointActor : UntypedPersistentActor
     {
         PersistenceId = CheckpointEntityId.PersistenceIdOf(entityId);
         (_entityId, _node, _registryOf, _waker, _admission) = (entityId, node, registryOf, waker, admission);
-        _machine = new EntityMachine(node.Self, options, newIncarnation, node.RefusedUnlinks) { Hold = node.ReattachHold, Ended = node.EndedPrograms };
+        _machine = new EntityMachine(node.Self, options, newIncarnation, node.RefusedUnlinks)
+        {
+            Hold = node.ReattachHold,
+            Ended = node.EndedPrograms,
+            Stopped = node.StoppedHosts,
+        };
         var self = Self;
         _timer = node.Clock.CreateTimer(_ => self.Tell(EntityInput.Tick.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }

@@ -19,7 +19,7 @@ public static class CheckpointMessageCodec
         Open => "O2",
         Close => "C2",
         Unlink => "U2",
-        SetRetention => "R2",
+        SetRetention set => set.OnlyRaises ? "R3" : "R2",
         SetActive => "A2",
         Describe => "D2",
         Ping => "P2",
@@ -71,7 +71,7 @@ public static class CheckpointMessageCodec
         var reader = new WireReader(bytes);
         object message = manifest switch
         {
-            "O2" or "C2" or "U2" or "R2" or "A2" or "D2" or "P2" => DecodeCommand(manifest, ref reader, now),
+            "O2" or "C2" or "U2" or "R2" or "R3" or "A2" or "D2" or "P2" => DecodeCommand(manifest, ref reader, now),
             "o" or "d" or "k" or "f" => DecodeReply(manifest, ref reader),
             "Q" => new RollCall(reader.Name(), reader.I64(), reader.U64()),
             "q" => new Present(
@@ -133,6 +133,7 @@ public static class CheckpointMessageCodec
             "C2" => new Close(name, number, deadline, reader.Incarnation(), Opener(ref reader)),
             "U2" => new Unlink(name, number, deadline),
             "R2" => new SetRetention(name, number, deadline, reader.Incarnation(), reader.I64()),
+            "R3" => new SetRetention(name, number, deadline, reader.Incarnation(), reader.I64()) { OnlyRaises = true },
             "A2" => new SetActive(name, number, deadline, reader.Incarnation(), reader.Host()),
             "D2" => new Describe(name, number, deadline),
             _ => new Ping(name, number, deadline),

@@ -40,7 +40,7 @@ internal sealed class CheckpointWaker : ReceiveActor
     {
         (_node, _options, _caller) = (node, options, caller);
         _timers = new ClockTimers(node.Clock, Self);
-        _queue = new WakeQueue(options, node.ReattachHold);
+        _queue = new WakeQueue(options, node.ReattachHold) { Stopped = node.StoppedHosts };
         Receive<Wake>(wake => Add([new(wake.Name, Now + (AisTime.NanosecondsPerSecond / RoundsPerSecond))]));
         Receive<ReplicaAgentProtocol.WakeUp>(wakeUp => Add([wakeUp]));
         Receive<ReplicaAgentProtocol.WakeUps>(wakeUps => Add(wakeUps.Due));

@@ -12,6 +12,9 @@ namespace Checkpoint.Actors.Checkpoints;
 /// <param name="Wall">Nanoseconds since 1970 UTC.</param>
 public sealed record JournalTimes(HostId? Self, long Now, long Wall, HostClocks Hosts)
 {
+    /// <summary>In place of the time since the last close, for an imported checkpoint that nobody has opened yet.</summary>
+    private const long NotYet = -1;
+
     internal void WriteStamp(WireWriter to)
     {
         to.I64(Wall);
@@ -36,12 +39,15 @@ public sealed record JournalTimes(HostId? Self, long Now, long Wall, HostClocks 
         return offset is { } ahead ? new RowAge(Math.Max(0, Saturating.Subtract(Now, Saturating.Add(at, ahead))), IsCertain: true) : byWall;
     }
 
-    internal void WriteClosed(WireWriter to, long time) => to.I64(Math.Max(0, Saturating.Subtract(Now, time)));
+    internal void WriteClosed(WireWriter to, long time) =>
+        to.I64(time == AisTime.End ? NotYet : Math.Max(0, Saturating.Subtract(Now, time)));
 
-    internal long ReadClosed(ref WireReader from, RowAge age) =>
-        from.I64() is >= 0 and var ago
-            ? Saturating.Subtract(Saturating.Subtract(Now, age.Nanoseconds), ago)
-            : throw new WireFormatException("a last close after the row that says so");
+    internal long ReadClosed(ref WireReader from, RowAge age) => from.I64() switch
+    {
+        >= 0 and var ago => Saturating.Subtract(Saturating.Subtract(Now, age.Nanoseconds), ago),
+        NotYet => AisTime.End,
+        _ => throw new WireFormatException("a last close after the row that says so"),
+    };
 
     /// <summary>Of versions 1 and 2, by the wall clock alone.</summary>
     internal long ReadClosedByWall(ref WireReader from) => Saturating.Subtract(Now, Math.Max(0, Saturating.Subtract(Wall, from.I64())));

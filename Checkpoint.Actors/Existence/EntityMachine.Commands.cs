@@ -227,7 +227,8 @@ internal sealed partial class EntityMachine
         if (Decided(State.Decide(set)) is not { } rows)
             yield break;
         yield return Record(rows, AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
-        yield return Ask(set.Deadline, set.Incarnation, new ControlBody.SetRetention(set.Duration));
+        var duration = State.Lives[set.Incarnation].RetentionDuration;
+        yield return Ask(set.Deadline, set.Incarnation, new ControlBody.SetRetention(duration));
         var (status, reason) = Outcome();
         if (status == AisStatus.Ok)
         {
@@ -259,10 +260,14 @@ internal sealed partial class EntityMachine
     {
         if (State.Linked is { } life)
             Answer(n => new CheckpointProtocol.Described(
-                n, life.Id, life.CreationTime, life.Attributes, life.RetentionDuration, [.. life.Openers.Values]));
+                n, life.Id, life.CreationTime, life.Attributes, life.RetentionDuration, [.. life.Openers.Values.Where(IsShown)]));
         else
             Refuse(AisStatus.NotExist, $"no checkpoint {Name}");
     }
+
+    /// <summary>After the grace period, the handles of a stopped host count only for the retention, and hold up no import.</summary>
+    private bool IsShown(CheckpointProtocol.Opener opener) =>
+        !(IsStopped(opener.Host) && _lostAt.TryGetValue(opener.Host, out var lostAt) && GraceEnd(lostAt) <= _now);
 
     /// <returns>What is to be recorded; null when the command is refused.</returns>
     private IReadOnlyList<IEvent>? Decided(CheckpointDecision decision)

@@ -36,6 +36,7 @@ internal sealed partial class EntityMachine
     private void AwaitNobody(IncarnationId incarnation)
     {
         _awaitedSince.Remove(incarnation);
+        _unnoted.Remove(incarnation);
         _undercounted.Remove(incarnation);
     }
 
@@ -43,12 +44,14 @@ internal sealed partial class EntityMachine
     {
         if (HoldsBack())
             yield break;
-        var over = _awaitedSince.Where(awaited => After(_options.ReattachGrace, awaited.Value) <= _now)
+        var over = _awaitedSince.Keys.ToDictionary(id => id, CountedUntil)
+            .Where(awaited => After(_options.ReattachGrace, awaited.Value) <= _now)
             .Where(awaited => !IsInRestoreGrace || IsUnlinked(awaited.Key))
             .ToDictionary();
         yield return Record(State.DecideOrphans(id => over.TryGetValue(id, out var time) ? time : null).Events, AisStatus.TryAgain);
         foreach (var incarnation in over.Keys)
             _awaitedSince.Remove(incarnation);
+        _unnoted.ExceptWith(over.Keys);
     }
 
     /// <summary>
@@ -58,10 +61,14 @@ internal sealed partial class EntityMachine
     private IReadOnlyList<IEvent> Spared(IReadOnlyList<IEvent> rows) => [.. rows.SelectMany(row => row switch
     {
         Deleted { Reason: DeletionReason.Closed } closed when IsInRestoreGrace && _awaitedSince.ContainsKey(closed.Incarnation) && !State.Lives[closed.Incarnation].Unlinked => [],
+        Deleted { Reason: DeletionReason.Closed } closed when MayBeOpenOnStoppedHost(closed.Incarnation) => [],
         Deleted deleted when _awaitedSince.ContainsKey(deleted.Incarnation) => Hidden(State.Lives[deleted.Incarnation], deleted),
-        ClosedLast closed when _awaitedSince.ContainsKey(closed.Incarnation) => [],
+        ClosedLast { Time: not AisTime.End } closed when _awaitedSince.ContainsKey(closed.Incarnation) => [],
         _ => [row],
     })];
+
+    private bool MayBeOpenOnStoppedHost(IncarnationId incarnation) =>
+        _awaitedSince.ContainsKey(incarnation) && CountedUntil(incarnation) > _now;
 
     private static IEnumerable<IEvent> Hidden(CheckpointLife life, Deleted deleted)
     {

@@ -21,6 +21,9 @@ internal sealed partial class EntityMachine
     /// </summary>
     private readonly Dictionary<IncarnationId, long> _awaitedSince = [];
 
+    /// <summary>Those awaited ones that this run found open without a note, so that any stopped host may have handles of them.</summary>
+    private readonly HashSet<IncarnationId> _unnoted = [];
+
     /// <summary>Somebody may come back to these, however late, for whom no place is kept.</summary>
     private readonly HashSet<IncarnationId> _undercounted = [];
 
@@ -60,10 +63,30 @@ internal sealed partial class EntityMachine
             if (IsInRestoreGrace && IsUnlinked(incarnation))
                 yield return (Math.Max(GraceEnd(since), _heldBackUntil), CloseOrphans);
         foreach (var (host, lostAt) in _lostAt)
-            yield return (Math.Max(GraceEnd(lostAt), _lostKeptUntil), () => CloseLost(host));
+        {
+            var counted = Math.Max(lostAt, StoppedUntil(host));
+            yield return (Math.Max(GraceEnd(counted), _lostKeptUntil), () => CloseLost(host));
+            if (counted > lostAt && UnlinkedOpenersOn(host) is { Count: > 0 } unlinked)
+                yield return (Math.Max(GraceEnd(lostAt), _lostKeptUntil), () => Depart(unlinked.Contains, lostAt));
+        }
+
         if (_lostAt.Count > 0 && EndedOpeners() is { Count: > 0 } ended)
             yield return (_now, () => Depart(ended.Contains, _now));
     }
+
+    private long StoppedUntil(HostId host) => Stopped?.Until(host) ?? long.MinValue;
+
+    /// <summary>The host has stopped cleanly, and its handles still count for the retention.</summary>
+    private bool IsStopped(HostId host) => StoppedUntil(host) > _now;
+
+    /// <summary>An unlinked checkpoint has no retention, and its memory is wanted back, so it waits for no stopped host.</summary>
+    private HashSet<CheckpointProtocol.Opener> UnlinkedOpenersOn(HostId host) =>
+        [.. State.Lives.Values.Where(life => life.Unlinked).SelectMany(life => life.Openers.Values).Where(opener => opener.Host == host)];
+
+    /// <summary>From when the grace period and the retention of an awaited incarnation count.</summary>
+    private long CountedUntil(IncarnationId incarnation) => _unnoted.Contains(incarnation) && !IsUnlinked(incarnation)
+        ? Math.Max(_awaitedSince[incarnation], Stopped?.UntilAny() ?? long.MinValue)
+        : _awaitedSince[incarnation];
 
     /// <summary>The openers of lost hosts whose programs have ended, and so need no grace period.</summary>
     private HashSet<CheckpointProtocol.Opener> EndedOpeners() =>
@@ -74,7 +97,8 @@ internal sealed partial class EntityMachine
     ];
 
     /// <summary>Not held while all is open: no entity of a program that has attached its handle again would be passivated before the program's last handle.</summary>
-    private long AwaitedUntil => _awaitedSince.Values.Min() is var since && State.Lives.Values.Any(life => life.Openers.IsEmpty)
+    private long AwaitedUntil => _awaitedSince.Keys.Min(CountedUntil) is var since
+        && State.Lives.Values.Any(life => life.Openers.IsEmpty)
         ? GraceEnd(since)
         : After(_options.ReattachGrace, since);
 
@@ -134,6 +158,8 @@ internal sealed partial class EntityMachine
             _undercounted.Add(life.Id);
             if (life.ClosedAt is null && (notes is null || life.Openers.IsEmpty))
                 Await(life.Id, _now);
+            if (life.ClosedAt is null && notes is null)
+                _unnoted.Add(life.Id);
             if (life.Unlinked)
                 _errands.MarkUnlinked(life.Id);
             if (life.RetentionDuration != life.Attributes.RetentionDuration
@@ -240,7 +266,7 @@ internal sealed partial class EntityMachine
         if (_lostAt.Count == 0)
             _reattached.Clear();
         _undercounted.UnionWith(State.Lives.Values.Where(life => life.HasOpenerOn(host)).Select(life => life.Id));
-        return Depart(opener => opener.Host == host, time);
+        return Depart(opener => opener.Host == host, Math.Max(time, StoppedUntil(host)));
     }
 
     /// <summary>Those openers leave; for the last ones the journal knows it first.</summary>

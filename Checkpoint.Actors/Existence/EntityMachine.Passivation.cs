@@ -20,6 +20,11 @@ internal sealed partial class EntityMachine
     /// </summary>
     private const int OpenIdleFactor = 30;
 
+    /// <summary>A host that stops waits a second for its entities.</summary>
+    private static readonly TimeSpan LeavePatience = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>When a run whose host stops gives up its note.</summary>
+    private long _leaveAt = AisTime.End;
     private long _usedAt = long.MinValue;
 
     /// <summary>The term under which this run removed the notes; 0 if it has only created.</summary>
@@ -40,8 +45,12 @@ internal sealed partial class EntityMachine
     /// <summary>The entity only waits for a command or for the end of a retention.</summary>
     private bool IsAtRest =>
         _errands.IsEmpty && !_commands.AnyWaits && _inFlight.Count == 0 && _awaitedSince.Count == 0 && _answers.Count == 0 && _rollCall is null or { IsComplete: true }
-        && !State.IsAbsent && State.OpenerCount <= (_options.IsResident ? 0 : EntityNote.OpenersMax)
-        && !_lostAt.Keys.Any(host => State.Lives.Values.Any(life => life.HasOpenerOn(host)));
+        && !State.IsAbsent && State.OpenerCount <= NotedOpenersMax
+        && !_lostAt.Keys.Any(host => State.Lives.Values.Any(life => life.HasOpenerOn(host) && (life.Unlinked || !IsStopped(host))));
+
+    private int NotedOpenersMax => _options.IsResident ? 0 : EntityNote.OpenersMax;
+
+    private bool IsLeaving => _leaveAt != AisTime.End;
 
     /// <summary>Waiting this long for the end of a retention costs less than a second start.</summary>
     private long RetentionMin => Saturating.Multiply(AisTime.FromTimeSpan(_options.PassivateAfter), 6);
@@ -50,15 +59,37 @@ internal sealed partial class EntityMachine
 
     /// <summary>An entity is not passivated shortly before a retention ends, since it would have to start again at once.</summary>
     private long PassivationTime =>
-        IsAtRest && After(IdleMax, _usedAt) is var at && State.NextRetentionEnd > Saturating.Add(at, RetentionMin)
+        IsLeaving && IsAtRest ? Math.Max(_now, _heldBackUntil)
+        : IsAtRest && After(IdleMax, _usedAt) is var at && State.NextRetentionEnd > Saturating.Add(at, RetentionMin)
             ? Math.Max(at, _heldBackUntil)
             : AisTime.End;
+
+    /// <summary>No roll call reaches a host that has stopped, so only a note can tell the next run what is open there.</summary>
+    private void Leave()
+    {
+        var mayNote = State.OpenerCount > 0 && State.OpenerCount <= NotedOpenersMax && _awaitedSince.Count == 0
+            && _commands.Current is null;
+        if (Phase != EntityPhase.Ready || _view.Hosts.Count == 1 || !mayNote)
+        {
+            Move();
+            return;
+        }
+
+        _leaveAt = Math.Min(_leaveAt, After(LeavePatience));
+        _commands.RefuseWaiting(MovingText);
+    }
+
+    private IEnumerable<Wait?> LeaveWithoutNote()
+    {
+        Move();
+        return [];
+    }
 
     private IEnumerable<Wait?> Passivate()
     {
         if (_hasUnconfirmedOpeners && State.OpenerCount > 0)
         {
-            CallRoll([.. State.Lives.Values.SelectMany(life => life.Openers.Values).Select(opener => opener.Host).Distinct()]);
+            CallRoll([.. _view.Hosts.Where(host => State.Lives.Values.Any(life => life.HasOpenerOn(host)))]);
             yield break;
         }
 

@@ -74,6 +74,9 @@ internal sealed partial class EntityMachine
     /// <summary>That of this run's host; null where there are no relays.</summary>
     public EndedPrograms? Ended { get; init; }
 
+    /// <summary>That of this run's host; null where no host stops cleanly.</summary>
+    public StoppedHosts? Stopped { get; init; }
+
     public long ViewNumber => _view.ViewNumber;
 
     public EntityPhase Phase { get; private set; } = EntityPhase.Recovering;
@@ -134,7 +137,7 @@ internal sealed partial class EntityMachine
                 _wait = null;
                 break;
             case EntityInput.Leave:
-                Move();
+                Leave();
                 break;
             case EntityInput.Stopped:
                 OnStopped();
@@ -166,7 +169,7 @@ internal sealed partial class EntityMachine
             Refuse(AisStatus.NoResources, $"{command.Name} has the SHA-256 of another checkpoint's name");
         else if (_commands.IsCopy(command, caller))
             return;
-        else if (Phase == EntityPhase.Moving)
+        else if (Phase == EntityPhase.Moving || IsLeaving)
             Refuse(AisStatus.TryAgain, MovingText);
         else
             _commands.Add(command, caller);
@@ -250,6 +253,7 @@ internal sealed partial class EntityMachine
             yield return (Math.Max(After(_options.AbsentLinger, _absentSince), State.Requests.Until), End); // The rows that go take along what was done.
         if (Phase == EntityPhase.Ready)
             yield return (PassivationTime, Passivate);
+        yield return (_leaveAt, LeaveWithoutNote);
     }
 
     /// <summary>One row takes the place of all.</summary>

@@ -11,6 +11,9 @@ internal sealed class WakeQueue(CheckpointEntityOptions options, ReattachHold ho
     private readonly Alarms _lost = new();
     private readonly long _grace = AisTime.FromTimeSpan(options.ReattachGrace);
 
+    /// <summary>Null where no host stops cleanly.</summary>
+    public StoppedHosts? Stopped { get; init; }
+
     /// <summary>When <see cref="Take"/> will next return a name; <see cref="AisTime.End"/> if the queue is empty.</summary>
     public long NextDue => Math.Min(_plain.Next, _lost.Next);
 
@@ -19,6 +22,8 @@ internal sealed class WakeQueue(CheckpointEntityOptions options, ReattachHold ho
 
     public void Add(ReplicaAgentProtocol.WakeUp wakeUp, long now)
     {
+        if (wakeUp.KeptBy is { } host && Stopped?.Until(host) > now)
+            return; // Its handles still count, and a later sweep asks again.
         if (wakeUp.HasLostOpeners)
             _lost.Add(wakeUp.Name, wakeUp.At + _grace);
         else if (wakeUp.At < HorizonAt(now))

@@ -88,7 +88,11 @@ public static class CheckpointProtocol
 
     /// <summary>saCkptCheckpointRetentionDurationSet. Ok, or BAD_OPERATION when unlinked.</summary>
     public sealed record SetRetention(CheckpointName Name, ulong Number, long Deadline, IncarnationId Incarnation, long Duration)
-        : CheckpointCommand(Name, Number, Deadline);
+        : CheckpointCommand(Name, Number, Deadline)
+    {
+        /// <summary>A longer retention stays. This needs <see cref="ProtocolFor.RetentionFlags"/>.</summary>
+        public bool OnlyRaises { get; init; }
+    }
 
     /// <summary>saCkptActiveReplicaSet, checked by the session to be collocated and asynchronous. Ok when effective on all nodes.</summary>
     public sealed record SetActive(CheckpointName Name, ulong Number, long Deadline, IncarnationId Incarnation, HostId Host)

@@ -200,7 +200,11 @@ public static class ReplicaAgentProtocol
 
     /// <summary>A name's entity has to run at that time. Also on the EventStream of the primary's host, when an entity passivates during a retention.</summary>
     /// <param name="HasLostOpeners">The time is that of the loss of their host, and the grace for lost openers has to pass first.</param>
-    public sealed record WakeUp(CheckpointName Name, long At, bool HasLostOpeners = false);
+    public sealed record WakeUp(CheckpointName Name, long At, bool HasLostOpeners = false)
+    {
+        /// <summary>A lost host whose handles keep the checkpoint, if that host has stopped cleanly.</summary>
+        public HostId? KeptBy { get; init; }
+    }
 
     // ---- administration ----
 
@@ -381,6 +385,9 @@ public static class ReplicaAgentProtocol
 
     /// <summary>On the EventStream: this host is out of the view for good. Sessions say farewell, the process ends non-zero.</summary>
     public sealed record LeftOut(long ViewNumber, string Reason);
+
+    /// <summary>On the EventStream: another host has said that it stops cleanly.</summary>
+    public sealed record HostStopped(HostId Host);
 
     /// <summary>On the EventStream, once: all other hosts find this one slow, so it is to drain and exit.</summary>
     public sealed record FoundSlow(string Reason);

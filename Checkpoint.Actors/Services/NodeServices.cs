@@ -61,5 +61,7 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
 
     internal EndedPrograms EndedPrograms { get; } = new();
 
+    internal StoppedHosts StoppedHosts { get; } = new();
+
     internal ReattachHold ReattachHold { get; init; } = new(TimeSpan.Zero);
 }

@@ -66,6 +66,7 @@ public sealed class Session : ReceiveActor
             IsCLibrary = setup is { KnowsOtherHosts: false, Link.RepeatsChanges: false },
             WantsPrimary = setup.Link?.WantsPrimary == true,
             HasRemoteReplicas = setup.IsRemote,
+            ClusterProtocol = () => setup.Node.Machine?.Protocol ?? 0,
             RaisedAttributes = incarnation => setup.Node.Machine?.RaisedLimits.Of(incarnation),
         };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);

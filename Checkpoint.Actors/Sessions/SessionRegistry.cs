@@ -53,7 +53,8 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<SessionRegistryProtocol.RollCall>(OnRollCall);
         Receive<Terminated>(OnStopped);
         Receive<KeepsOpens>(_ => _keepingOpens.Add(Sender));
-        Receive<ReplicaAgentProtocol.ViewServing>(view => _viewNumber = view.ViewNumber);
+        Receive<ReplicaAgentProtocol.ViewServing>(OnView);
+        Receive<ReplicaAgentProtocol.HostStopped>(stopped => _node.StoppedHosts.OnStopped(stopped.Host, Now));
         Receive<ReplicaAgentProtocol.AgentStatus>(status => _viewNumber = status.Serving ? Math.Max(_viewNumber, status.ViewNumber) : _viewNumber);
         Receive<ReplicaAgentProtocol.LeftOut>(left => (_closedBecause, _leavesForGood) = (left.Reason, true));
         Receive<ReplicaAgentProtocol.FoundSlow>(_ => _leavesForGood = true); // It may be away for minutes, so standbys take over.
@@ -78,6 +79,8 @@ public sealed class SessionRegistry : ReceiveActor
 
     private bool IsLeaving => _drainChecks > 0 || _leavesForGood || _closedBecause is not null || CoordinatedShutdown.Get(Context.System).ShutdownReason is not null;
 
+    private long Now => _node.Clock.GetTimestamp();
+
     public static Props Props(NodeServices node, SessionSettings settings) => Akka.Actor.Props.Create(() => new SessionRegistry(node, settings));
 
     public static ActorPath PathAt(Address host) => MemberHost.RegistryPath(host);
@@ -92,12 +95,19 @@ public sealed class SessionRegistry : ReceiveActor
     {
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.ViewServing));
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.LeftOut));
+        Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.HostStopped));
         Context.System.EventStream.Subscribe(Self, typeof(ReplicaAgentProtocol.FoundSlow));
         if (Context.System.Settings.ProviderClass.Contains("Cluster", StringComparison.Ordinal))
             Cluster.Get(Context.System).Subscribe(
                 Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberUp), typeof(ClusterEvent.MemberRemoved),
                 typeof(ClusterEvent.MemberLeft), typeof(ClusterEvent.IReachabilityEvent));
         _node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, ListsAll: false), Self);
+    }
+
+    private void OnView(ReplicaAgentProtocol.ViewServing view)
+    {
+        _viewNumber = view.ViewNumber;
+        _node.StoppedHosts.OnView(view.Hosts, Now);
     }
 
     private void OnStartLocal(StartLocal start)
@@ -253,6 +263,8 @@ public sealed class SessionRegistry : ReceiveActor
 
     private void Lose(SessionProtocol.MissingRow row)
     {
+        if (row.HasLeft) // A host that has joined since the stop learns of it only here.
+            _node.StoppedHosts.OnStopped(row.Host, Now - Math.Max(0, AisTime.Now(_node.Clock) - row.Since));
         if (!_missing.Lose(row))
             return;
         if (row.HasLeft)
@@ -270,6 +282,9 @@ public sealed class SessionRegistry : ReceiveActor
 
     private void OnIntroduction(NodeProtocol.Introduction introduction)
     {
+        var moved = _missing.Rows.Where(row => row.NodeName == introduction.NodeName && row.Host.Address != introduction.Host.Address);
+        foreach (var row in moved)
+            _node.StoppedHosts.OnGone(row.Host, Now); // It has returned at another address.
         if (_nodeNames.TryAdd(introduction.Host, introduction.NodeName))
             _missing.Meet(introduction.Host, introduction.NodeName, wasHere: _older.Contains(introduction.Host));
         _node.Counters.Missing = _missing.Rows;
@@ -285,6 +300,7 @@ public sealed class SessionRegistry : ReceiveActor
         foreach (var host in news.Forgotten)
         {
             _node.Agent.Tell(new MachineInput.Drained(host));
+            _node.StoppedHosts.OnGone(host, Now);
             if (host == news.Sender)
                 _missing.Drain(host);
             else

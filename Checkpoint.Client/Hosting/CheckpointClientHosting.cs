@@ -61,7 +61,7 @@ public static class CheckpointClientHosting
     /// </summary>
     /// <param name="attributes">
     /// As of <see cref="CheckpointOwner.OpenAsOwnerAsync"/>. An existing checkpoint is opened, and raised to them, as the application starts.
-    /// With null, an existing checkpoint stays as it is, and a new one gets the defaults.
+    /// With null, an existing checkpoint keeps its limits, and a new one gets the defaults.
     /// </param>
     public static IServiceCollection AddCheckpoint(this IServiceCollection services, CheckpointName name, CheckpointAttributes? attributes = null)
     {

@@ -77,7 +77,7 @@ public sealed record CheckpointClientOptions
     /// <value>By default the system's. The client then counts a suspend of the machine, and its timers do not need the thread pool.</value>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
-    /// <summary>Gets a sentence when an attribute of a checkpoint has no effect, such as the retention of one that exists.</summary>
+    /// <summary>Gets a sentence when an attribute of a checkpoint has no effect, such as a shorter retention than it has.</summary>
     /// <value>By default the application's log with <c>AddCheckpointClient</c>, and otherwise standard error.</value>
     public Action<string>? OnWarning { get; init; }
 

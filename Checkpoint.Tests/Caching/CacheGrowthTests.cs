@@ -32,7 +32,8 @@ public sealed class CacheGrowthTests
     {
         await using var service = new FakeCheckpointService();
         var client = await service.ConnectAsync();
-        await using var first = new CacheServer(client, "cache", options => options.MaxEntrySize = 1024);
+        await using var first = new CacheServer(
+            client, "cache", options => (options.MaxEntrySize, options.Retention) = (1024, TimeSpan.FromHours(1)));
         await first.Cache.SetAsync("small", [1]);
         await using var next = new CacheServer(client, "cache", options => options.Retention = TimeSpan.FromDays(7));
         await using var restarted = new CacheServer(client, "cache", options => options.MaxEntrySize = 1024);

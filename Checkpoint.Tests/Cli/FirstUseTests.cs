@@ -1,6 +1,5 @@
 using Checkpoint.Cli;
 using Checkpoint.Tests.Processes;
-using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Cli;
 
@@ -51,9 +50,6 @@ public sealed class FirstUseTests
         Assert.DoesNotContain("has no effect", run.Error, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "The README's first put asks to be kept")]
-    public void Readme() => Assert.Matches("checkpoint put .* --retention forever", Repository.Read("README.md"));
-
     [Fact(DisplayName = "A get that times out does not say that it may have been done")]
     public async Task Read_times_out()
     {
@@ -74,13 +70,11 @@ public sealed class FirstUseTests
         string[] put = ["put", "my orders", "7", "x"];
         await cluster.CommandAsync(0, put);
 
-        var other = await cluster.CommandAsync(0, [.. put, "--retention", "forever", "--expires", "1h", "--max-sections", "9"]);
-        await cluster.CommandAsync(0, "retention", "my orders", "forever");
+        var other = await cluster.CommandAsync(0, [.. put, "--retention", "5m", "--max-sections", "9"]);
         var same = await cluster.CommandAsync(0, [.. put, "--retention", "forever", "--kind", "all-replicas"]);
 
         Assert.Equal((ExitCode.Ok, ""), (other.ExitCode, same.Error));
-        Assert.Matches("--retention has no effect.*checkpoint retention 'my orders' forever", other.Error);
-        Assert.Matches("--expires has no effect.*checkpoint delete 'my orders' 7", other.Error);
+        Assert.Matches("--retention has no effect.*checkpoint retention 'my orders' 5m", other.Error);
         Assert.Contains("--max-sections has no effect", other.Error, StringComparison.Ordinal);
     }
 

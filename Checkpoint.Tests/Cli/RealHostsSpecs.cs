@@ -18,7 +18,7 @@ public sealed class RealHostsSpecs
         var hosts = await cluster.StartAllAsync();
 
         Assert.Equal(
-            "section a created, 5 bytes; checkpoint created (all-replicas, kept 1h after its last close)\n",
+            "section a created, 5 bytes; checkpoint created (all-replicas, kept until it is unlinked)\n",
             await OkAsync(cluster.SocketPath(0), "put", Words, "a", "--text", "hello"));
         Assert.Equal("section a overwritten, 3 bytes\n", await OkAsync(cluster.SocketPath(1), "put", Words, "a", "--text", "hi\n"));
         Assert.Equal("hi\n", await OkAsync(cluster.SocketPath(2), "get", Words, "a"));

@@ -9,7 +9,7 @@ public sealed class CheckpointAttributesTests
     [Fact(DisplayName = "The defaults lose nothing that was answered when a host dies, and are legal")]
     public void Defaults() =>
         Assert.Equal(
-            new CreationAttributes(CreationFlags.WriteAllReplicas, 0, 3600 * AisTime.NanosecondsPerSecond, 65_536, 1 << 20, 256),
+            new CreationAttributes(CreationFlags.WriteAllReplicas, 0, AisTime.End, 65_536, 1 << 20, 256),
             new CheckpointAttributes().ToCreationAttributes());
 
     [Fact(DisplayName = "Every wrong attribute is named with its value and its range, in one message")]

@@ -38,6 +38,7 @@ public sealed class CheckpointClientTests : IAsyncLifetime
         Assert.Equal((Incarnation, CheckpointAttributes.Of(Attributes)), (handle.Incarnation, handle.Attributes));
         var open = (SessionProtocol.Open)(await NextAsync(client)).Command;
         Assert.Equal((OpenFlags.Read | OpenFlags.Write | OpenFlags.Create, Attributes), (open.Flags, open.Attributes));
+        Assert.IsType<SessionProtocol.GetStatus>((await NextAsync(client)).Command);
 
         var big = new byte[5_000_000];
         new Random(7).NextBytes(big);
@@ -201,7 +202,7 @@ public sealed class CheckpointClientTests : IAsyncLifetime
     public async Task Times()
     {
         await using var client = await CheckpointClient.ConnectAsync(Options(_one.Contact));
-        await using var handle = await client.OpenOrCreateAsync(Name, CheckpointAttributes.Of(Attributes));
+        await using var handle = await client.OpenAsync(Name);
         await NextAsync(client);
         foreach (var (time, expected) in new (DateTimeOffset?, long)[]
             {

@@ -68,7 +68,7 @@ public sealed class OwnCheckpointTests : IAsyncLifetime
             var name = $"safCkpt=own-{++ran}";
             await using var services = Services(_client, services => services.AddKeyedCheckpoint("own", name));
             var own = services.GetRequiredKeyedService<ICheckpoint>("own");
-            await own.GetStatusAsync();
+            await own.SetRetentionAsync(TimeSpan.FromHours(1)); // The scripts create theirs with that.
             await using var calls = new ServiceCalls(
                 Interposed.On(_client, (method, _) => method == nameof(ICheckpointClient.OpenOrCreateAsync) ? new ValueTask<ICheckpoint>(own) : null), other, name);
             var (expected, actual) = await calls.RunAsync($"a open;b open-existing;{script}");

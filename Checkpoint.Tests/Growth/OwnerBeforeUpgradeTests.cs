@@ -10,7 +10,8 @@ namespace Checkpoint.Tests.Growth;
 /// <summary>An owner at a scripted host of 0.9 whose cluster cannot raise limits yet.</summary>
 public sealed class OwnerBeforeUpgradeTests
 {
-    private static readonly CreationAttributes Existing = new CheckpointAttributes { MaxSections = 2 }.ToCreationAttributes();
+    private static readonly CreationAttributes Existing =
+        new CheckpointAttributes { MaxSections = 2, Retention = TimeSpan.FromHours(1) }.ToCreationAttributes();
     private static readonly CheckpointAttributes Wanted = new() { MaxSections = 9, Retention = Timeout.InfiniteTimeSpan };
 
     private readonly FakeTimeProvider _clock = new();
@@ -60,7 +61,8 @@ public sealed class OwnerBeforeUpgradeTests
         return command switch
         {
             Open { Attributes: not null } => new(0, AisStatus.Exist, "it has other attributes"),
-            Open => new(0, AisStatus.Ok, Body: new Opened(1, new(Guid.NewGuid()), Existing)),
+            Open open when open.Flags > (OpenFlags.Read | OpenFlags.Write) => new(0, AisStatus.BadFlags, "unknown open flags"),
+            Open => new(0, AisStatus.Ok, Body: new Opened(1, Cli.Samples.Incarnation, Existing)),
             GetStatus => new(0, AisStatus.Ok, Body: new Status(new(Existing, 0, 0))),
             RaiseLimits when !_isUpgraded => new(0, AisStatus.NotSupported, "the cluster uses protocol 8"),
             _ => new(0, AisStatus.Ok),

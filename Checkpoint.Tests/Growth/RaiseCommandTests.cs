@@ -60,7 +60,7 @@ public sealed class RaiseCommandTests(ExportHost host) : IAsyncLifetime
         }
     }
 
-    [Fact(DisplayName = "OpenOrCreateAsync warns once of a retention that has no effect, and not of one that was set since")]
+    [Fact(DisplayName = "OpenOrCreateAsync warns once of a shorter retention, and not of one that was set since")]
     public async Task Ignored_retention()
     {
         List<string> warnings = [];
@@ -68,9 +68,9 @@ public sealed class RaiseCommandTests(ExportHost host) : IAsyncLifetime
             new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = host.Socket, OnWarning = warnings.Add });
         await host.OkAsync("retention", "x", "2h");
 
-        foreach (var hours in new[] { 2, 3, 3 })
+        foreach (var hours in new[] { 2, 1, 1 })
             await client.OpenOrCreateAsync("x", new() { MaxSections = 2, Retention = TimeSpan.FromHours(hours) });
 
-        Assert.Contains("exists with Retention 02:00:00, so 03:00:00 has no effect", Assert.Single(warnings), StringComparison.Ordinal);
+        Assert.Contains("keeps Retention 02:00:00, not 01:00:00", Assert.Single(warnings), StringComparison.Ordinal);
     }
 }

@@ -216,6 +216,18 @@ public sealed class RefusalTests
         Assert.Equal($"{why} (Initialize answers 2)\n{why} (Initialize answers 2)\n{why}{LostHost(2)}", run.Error);
     }
 
+    [Fact(DisplayName = "A call that was lost with its connection ends in TIMEOUT, also when the next connections are forbidden")]
+    [Trait("Category", "Long")]
+    public async Task A_lost_call_without_permission()
+    {
+        await using var host = new FakeGateway(request => request.Command is SetActiveReplica ? null : [Answered(request)]);
+
+        var run = await NativeRun.OfAsync(
+            NativeBuild.PathOf("refusals"), ["forbidden", OtherUser.Id], host.Path, Patience, ("CHECKPOINT_TIMEOUT_MS", "2000"));
+
+        Assert.Contains("saCkptActiveReplicaSet 5\nsaCkptCheckpointUnlink 2\n", run.Out, StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "CHECKPOINT_DEBUG says once that the host of a running program is gone, and what its calls answer from then on")]
     public async Task A_host_that_dies()
     {

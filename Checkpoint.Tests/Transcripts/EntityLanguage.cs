@@ -32,6 +32,8 @@ namespace Checkpoint.Tests.Transcripts;
 ///   activate p                         it sets the active replica     open p at a remotely, attach r at a remotely     as a relay's
 ///   filling a'                         that host has no full replica until "deliver"
 ///   no active                          the replicas lose the active one, as in a drain, a quarantine or a restore
+///   stop a                             it stops cleanly; a view without it follows      drain a     nobody waits for it any more
+///   import p at a                      as "open p at a create", by 'checkpoint import'
 ///   openers                            who has it open
 ///   wait 300                           milliseconds
 /// </code>
@@ -45,6 +47,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private readonly Dictionary<HostId, RefusedUnlinks> _refused = [];
     private readonly ReattachHold _hold = new(EntityRun.Options.ReattachGrace);
     private readonly EndedPrograms _ended = new();
+    private readonly StoppedHosts _stopped = new();
     private readonly TranscriptTime _time = new();
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _journal = [];
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _written = [];
@@ -88,6 +91,10 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case ["open" or "attach", var program, "at", var host, "remotely"]:
                 Begin(program, host, CheckpointProtocol.Opener.Remote);
                 Run(words[..^1], line);
+                break;
+            case ["import", var program, "at", var host]:
+                Begin(program, host, OwnOpenFlags.Imports);
+                Run(["open", program, "at", host, "create"], line);
                 break;
             case ["activate", var program]:
                 var (incarnation, activating) = _programs[program];
@@ -138,6 +145,14 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         {
             case ["passivate", "after", var idle]:
                 _options = _options with { PassivateAfter = TimeSpan.FromMilliseconds(long.Parse(idle, CultureInfo.InvariantCulture)) };
+                break;
+            case ["stop", var host]:
+                _runs.GetValueOrDefault(IdOf(host))?.Tell(EntityInput.Leave.Instance);
+                _time.Pass(50 * Millisecond);
+                _stopped.OnStopped(IdOf(host), _time.Now);
+                break;
+            case ["drain", var host]:
+                _stopped.OnGone(IdOf(host), _time.Now);
                 break;
             case ["many", "attach"]:
                 for (var attach = 0; attach < ReattachHold.SeriesMin; attach++)
@@ -212,6 +227,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private void See(HostId[] hosts, bool isTold)
     {
         _view = new(_view.ViewNumber + 1, hosts);
+        _stopped.OnView(hosts, _time.Now);
         LoseActive(active => active != HostId.Remote && !hosts.Contains(active));
         foreach (var (program, open) in _programs.ToArray())
             if (!hosts.Contains(open.Opener.Host))
@@ -248,7 +264,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     {
         _refused.TryAdd(home, new RefusedUnlinks());
         var run = new EntityRun(
-            home, _options, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home], _hold, _ended, CarryOut);
+            home, _options, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home],
+            _hold, _ended, _stopped, CarryOut);
         run.LastSequence = _written.Keys.LastOrDefault();
         run.Tell(new EntityInput.Recovered([.. _journal.Select(row => (row.Key, row.Value))], run.LastSequence));
         return run;

@@ -21,7 +21,7 @@ internal sealed class Parts(IReadOnlyList<ICheckpointClient> clients)
     private static readonly SectionId Place = new("#place");
 
     /// <summary>Each account is a section, and the default allows only 65,536. Sections that do not exist cost nothing.</summary>
-    private static readonly CheckpointAttributes Attributes = new() { Retention = Timeout.InfiniteTimeSpan, MaxSections = 10_000_000 };
+    private static readonly CheckpointAttributes Attributes = new() { MaxSections = 10_000_000 };
 
     private readonly TaskCompletionSource<List<ICheckpoint>> _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

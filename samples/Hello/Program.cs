@@ -3,7 +3,7 @@ using Checkpoint;
 using Checkpoint.Client;
 
 await using var client = await CheckpointClient.ConnectAsync();
-await using var calls = await client.OpenOrCreateAsync("calls", new() { Retention = Timeout.InfiniteTimeSpan });
+await using var calls = await client.OpenOrCreateAsync("calls");
 
 // Read the call that an earlier run saved, even if its host has died since. Otherwise start a new call.
 var call = await calls.TryReadAsync("call-7", CallJson.Default.Call) ?? new Call("Alice", Seconds: 0);

@@ -21,7 +21,8 @@ public interface ICheckpointClient : IAsyncDisposable
     /// <param name="name">Taken literally. A C program of AIS B.02 can open it only if it begins with <c>safCkpt=</c>.</param>
     /// <param name="attributes">
     /// Null is <c>new CheckpointAttributes()</c>. An existing checkpoint must have the same flags, and each limit must be between its
-    /// value at creation and the present one. It keeps its retention, and the client warns if that differs. <c>OpenAsOwnerAsync</c> raises both.
+    /// value at creation and the present one. <c>OpenAsOwnerAsync</c> raises the limits. A retention that you set raises a shorter
+    /// one. If you set none, only a retention of exactly one hour, the default of 0.9, is raised to forever. Nothing is lowered.
     /// </param>
     /// <exception cref="CheckpointException">EXIST (it has other attributes), INVALID_PARAM.</exception>
     ValueTask<ICheckpoint> OpenOrCreateAsync(

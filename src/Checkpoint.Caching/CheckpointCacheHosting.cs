@@ -71,7 +71,7 @@ public static class CheckpointCacheHosting
     {
         var attributes = new CheckpointAttributes
         {
-            Retention = options.Retention,
+            NamedRetention = options.NamedRetention,
             MaxSections = options.MaxEntries,
             MaxSectionSize = EntryHead.Bytes + options.MaxEntrySize,
             MaxSectionIdSize = CacheKey.SectionMaxBytes,

@@ -30,8 +30,15 @@ public sealed class CheckpointCacheOptions
     public int MaxEntrySize { get; set; } = 4 << 20;
 
     /// <summary>How long the entries stay after the last server that has the cache open has ended.</summary>
-    /// <value>0 or above, by default an hour; <see cref="Timeout.InfiniteTimeSpan"/> is for ever.</value>
-    public TimeSpan Retention { get; set; } = TimeSpan.FromHours(1);
+    /// <value>0 or above; by default <see cref="Timeout.InfiniteTimeSpan"/>, which is forever.</value>
+    public TimeSpan Retention
+    {
+        get => NamedRetention ?? Timeout.InfiniteTimeSpan;
+        set => NamedRetention = value;
+    }
+
+    /// <summary>Null unless the application has set <see cref="Retention"/>.</summary>
+    internal TimeSpan? NamedRetention { get; private set; }
 
     /// <summary>Each begins with the property's name.</summary>
     internal IEnumerable<string> Faults()

@@ -33,6 +33,7 @@ public static class CheckpointEvents
     /// <param name="Time">
     /// From when on retention counts: the last close, or the loss of the last opener's host. Of this host's monotonic clock; the journal's bytes have
     /// it by the writer's clocks (<see cref="CheckpointEventCodec"/>).
+    /// <see cref="AisTime.End"/> after an import whose checkpoint is kept until its first open.
     /// </param>
     public sealed record ClosedLast(IncarnationId Incarnation, long Time, RequestOrigin? By = null) : IEvent;
 

@@ -35,7 +35,7 @@ public sealed record CheckpointLife(
     /// <summary>When it is to be deleted; <see cref="AisTime.End"/> while it is open or kept for ever.</summary>
     public long RetentionEnd =>
         ClosedAt is not { } closed ? AisTime.End
-        : Unlinked ? closed
+        : Unlinked ? (closed == AisTime.End ? 0 : closed)
         : Saturating.Add(closed, RetentionDuration);
 
     public bool HasOpenerOn(HostId host) => Openers.Values.Any(opener => opener.Host == host);

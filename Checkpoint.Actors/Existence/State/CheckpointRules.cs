@@ -109,6 +109,7 @@ public static class CheckpointRules
         : !state.Lives.TryGetValue(set.Incarnation, out var life) ? Gone(set.Name, set.Incarnation)
         : life.Unlinked ? new Refuse(AisStatus.BadOperation, $"{set.Name} is unlinked")
         : life.RetentionDuration == set.Duration ? Record.Nothing
+        : set.OnlyRaises && life.RetentionDuration > set.Duration ? Record.Nothing
         : new Record([new RetentionSet(set.Incarnation, set.Duration, set.Origin)]);
 
     /// <summary>The event is true only once the replicas have switched.</summary>
@@ -182,9 +183,14 @@ public static class CheckpointRules
             : null;
 
     private static IEnumerable<IEvent> LastClose(CheckpointLife life, long time, RequestOrigin? by = null) =>
-        life.Unlinked || life.RetentionDuration == 0 || IsBelowTick(life) ? [new Deleted(life.Id, DeletionReason.Closed, by)]
+        IsJustImported(life) ? [new ClosedLast(life.Id, AisTime.End, by)]
+        : life.Unlinked || life.RetentionDuration == 0 || IsBelowTick(life) ? [new Deleted(life.Id, DeletionReason.Closed, by)]
         : life.ClosedAt is null ? [new ClosedLast(life.Id, time, by)]
         : []; // An open in flight that came to nothing: retention went on.
+
+    private static bool IsJustImported(CheckpointLife life) =>
+        life is { Unlinked: false, Openers.IsEmpty: false }
+        && life.Openers.Values.All(opener => opener.Flags.HasFlag(OwnOpenFlags.Imports));
 
     /// <summary>The duration itself stays what was asked for: who opens the checkpoint meanwhile reads it back.</summary>
     private static bool IsBelowTick(CheckpointLife life) =>

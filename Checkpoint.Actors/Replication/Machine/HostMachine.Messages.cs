@@ -45,6 +45,8 @@ public sealed partial class HostMachine
     private void OnBeat(HostId from, HostMessage.Beat beat)
     {
         var peer = _heartbeats.Of(from);
+        if (beat.IsRetired && !peer.HasLeft)
+            _context.Out(new MachineOutput.Publish(new ReplicaAgentProtocol.HostStopped(from)));
         peer.HasLeft |= beat.IsRetired;
         if (_heartbeats.IsDead(from))
             return;

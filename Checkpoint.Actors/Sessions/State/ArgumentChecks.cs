@@ -7,6 +7,7 @@ namespace Checkpoint.Actors.Sessions;
 public static class ArgumentChecks
 {
     private const OpenFlags KnownFlags = OpenFlags.Read | OpenFlags.Write | OpenFlags.Create;
+    private const OpenFlags AcceptedFlags = KnownFlags | OwnOpenFlags.All;
 
     /// <param name="budget">Nanoseconds; negative is INVALID_PARAM whatever the command.</param>
     public static Refusal? Check(Command command, long budget, ProfileRules rules)
@@ -57,7 +58,7 @@ public static class ArgumentChecks
         return open.Attributes?.Fault() is { } fault ? Refusal.Invalid(fault) : null;
     }
 
-    private static Refusal? CheckFlags(OpenFlags flags) => flags == OpenFlags.None || (flags & ~KnownFlags) != 0
+    private static Refusal? CheckFlags(OpenFlags flags) => (flags & KnownFlags) == 0 || (flags & ~AcceptedFlags) != 0
         ? new Refusal(AisStatus.BadFlags, $"open flags {(uint)flags} are no combination of 1, 2 and 4")
         : null;
 

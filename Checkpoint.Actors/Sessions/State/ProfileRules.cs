@@ -41,7 +41,7 @@ public sealed record ProfileRules
     /// <summary>ReadPastMax: offset + size above max-section-size is INVALID_PARAM.</summary>
     public required bool RefusesReadPastMax { get; init; }
 
-    /// <summary>PastExpirationAtCreate, NegativeExpirationAtCreate: kept for ever instead of due at once or INVALID_PARAM.</summary>
+    /// <summary>PastExpirationAtCreate, NegativeExpirationAtCreate: a time that is over a year past means for ever.</summary>
     public required bool PastExpirationIsForEver { get; init; }
 
     /// <summary>PastExpirationAtSet: INVALID_PARAM.</summary>

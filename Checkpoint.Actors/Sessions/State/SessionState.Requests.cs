@@ -25,7 +25,7 @@ public sealed partial class SessionState
             return;
         }
 
-        if (ArgumentChecks.Check(command, request.Budget, rules) is { } wrong)
+        if ((ArgumentChecks.Check(command, request.Budget, rules) ?? CheckOwnFlags(command)) is { } wrong)
         {
             Refuse(request.Id, wrong, call, effects);
             return;
@@ -85,6 +85,19 @@ public sealed partial class SessionState
             Finish(pending, AisStatus.Ok, null, effects); // Another handle of this client still wants the updates.
         else if (pending.Lane is not { } lane || lane.Enter(pending))
             Ask(pending, now, effects);
+    }
+
+    private Refusal? CheckOwnFlags(Command command)
+    {
+        var flags = (command as Open)?.Flags ?? (command as Attach)?.Flags ?? OpenFlags.None;
+        if ((flags & OwnOpenFlags.All) == 0)
+            return null;
+        return ClusterProtocol() switch
+        {
+            0 => new Refusal(AisStatus.TryAgain, $"{host} has no view yet"),
+            < ProtocolFor.RetentionFlags => new Refusal(AisStatus.NotSupported, $"open flags {(uint)flags} need 'checkpoint upgrade'"),
+            _ => null,
+        };
     }
 
     private CreationAttributes AttributesOf(OpenHandle handle) => RaisedAttributes(handle.Incarnation) ?? handle.Attributes;
@@ -226,7 +239,11 @@ public sealed partial class SessionState
                 pending.Name!, number, pending.Deadline, pending.Opener!, null, rules.RetentionInCompare, attach.Incarnation)),
             Close => Entity(new CheckpointProtocol.Close(handle!.Name, number, pending.Deadline, handle.Incarnation, handle.Opener)),
             Unlink => Entity(new CheckpointProtocol.Unlink(pending.Name!, number, pending.Deadline)),
-            SetRetention set => Entity(new CheckpointProtocol.SetRetention(handle!.Name, number, pending.Deadline, handle.Incarnation, set.Duration)),
+            SetRetention set => Entity(new CheckpointProtocol.SetRetention(
+                handle!.Name, number, pending.Deadline, handle.Incarnation, set.Duration)
+            {
+                OnlyRaises = handle.Opener.Flags.HasFlag(OwnOpenFlags.RaisesRetention),
+            }),
             SetActiveReplica => Entity(new CheckpointProtocol.SetActive(
                 handle!.Name, number, pending.Deadline, handle.Incarnation, HasRemoteReplicas ? HostId.Remote : host)),
             _ => new SessionEffect.Administer(number, pending.Command, pending.Deadline),

@@ -66,6 +66,9 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     /// <summary>The present attributes of a checkpoint whose limits were raised; null for any other.</summary>
     public Func<IncarnationId, CreationAttributes?> RaisedAttributes { get; init; } = _ => null;
 
+    /// <summary>The cluster's host protocol; 0 before the first view.</summary>
+    public Func<int> ClusterProtocol { get; init; } = () => HostProtocol.Version;
+
     public int HandleCount => _handles.Count;
 
     /// <summary>The client is gone; only closes go on.</summary>

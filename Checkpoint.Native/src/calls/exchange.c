@@ -230,7 +230,7 @@ SaAisErrorT exchange_perform(struct exchange *exchange, const struct target *tar
         if (client->link == LINK_UP)
             pause_until(client, until);
     }
+    bool says_not_done = error == SA_AIS_ERR_TRY_AGAIN || error == SA_AIS_ERR_VERSION || error == client_absence(client);
     pthread_mutex_unlock(&client->lock);
-    bool says_not_done = error == SA_AIS_ERR_TRY_AGAIN || error == SA_AIS_ERR_VERSION;
     return is_unknown && (says_not_done || hides_a_change(error, request, deadline)) ? SA_AIS_ERR_TIMEOUT : error;
 }

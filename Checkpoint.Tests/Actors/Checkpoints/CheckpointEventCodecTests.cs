@@ -106,6 +106,16 @@ public sealed class CheckpointEventCodecTests
         Equal(e, CheckpointEventCodec.Decode(manifest, Convert.FromHexString(hex), Times));
     }
 
+    [Fact(DisplayName = "The close of an import whose retention has not begun has the time -1")]
+    public void Import()
+    {
+        var closed = new ClosedLast(Incarnation(1), AisTime.End);
+        var bytes = CheckpointEventCodec.Encode(closed, Times);
+
+        Assert.Equal(Written + One + "ffffffffffffffff" + "00", Convert.ToHexStringLower(bytes));
+        Assert.Equal(closed, CheckpointEventCodec.Decode("L", bytes, Times));
+    }
+
     [Theory(DisplayName = "Rows of earlier versions load for ever: the last close by the wall clock, a request as if it could be repeated as long as any")]
     [MemberData(nameof(Old))]
     public void Old_rows(string manifest, string hex)

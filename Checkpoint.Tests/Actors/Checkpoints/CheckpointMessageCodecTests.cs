@@ -57,6 +57,15 @@ public sealed class CheckpointMessageCodecTests
         }
     }
 
+    [Fact(DisplayName = "A raise of the retention has its own manifest")]
+    public void Raise()
+    {
+        var raise = new SetRetention(Name, 7, 9, Incarnation(1), AisTime.End) { OnlyRaises = true };
+
+        Assert.Equal("R3", CheckpointMessageCodec.ManifestOf(raise));
+        Assert.Equal(raise, CheckpointMessageCodec.Decode("R3", CheckpointMessageCodec.Encode(raise, Now), Now));
+    }
+
     [Fact(DisplayName = "An open that takes the current retention has a 2 where others say whether to compare it")]
     public void Current_retention()
     {

@@ -22,12 +22,14 @@ public sealed class CheckpointWakerTests : TestKit
     private readonly TestProbe _agent;
     private readonly TestProbe _region;
     private readonly IActorRef _waker;
+    private readonly NodeServices _node;
 
     public CheckpointWakerTests()
     {
         _agent = CreateTestProbe();
         _region = CreateTestProbe();
-        _waker = Sys.ActorOf(CheckpointWaker.Props(new NodeServices(A, "node-a", _clock) { Agent = _agent, ReattachHold = _hold }, Options, _region));
+        _node = new NodeServices(A, "node-a", _clock) { Agent = _agent, ReattachHold = _hold };
+        _waker = Sys.ActorOf(CheckpointWaker.Props(_node, Options, _region));
     }
 
     [Fact(DisplayName = "Names to wake are pinged once each, and only so many in a round")]
@@ -96,6 +98,19 @@ public sealed class CheckpointWakerTests : TestKit
         _clock.Advance(Options.ReattachGrace);
         await NothingAsync();
         _waker.Tell(new ReplicaAgentProtocol.WakeUp(Name, Monotonic - (20 * Second), HasLostOpeners: true));
+        Assert.Equal(Name, await PingedAsync());
+    }
+
+    [Fact(DisplayName = "An entity is not woken for the handles of a stopped host while they count")]
+    public async Task Stopped_host()
+    {
+        var wakeUp = new ReplicaAgentProtocol.WakeUp(Name, Monotonic - (20 * Second), HasLostOpeners: true) { KeptBy = B };
+        _node.StoppedHosts.OnStopped(B, wakeUp.At);
+        _waker.Tell(wakeUp);
+        await NothingAsync();
+
+        _node.StoppedHosts.OnGone(B, Monotonic);
+        _waker.Tell(wakeUp);
         Assert.Equal(Name, await PingedAsync());
     }
 

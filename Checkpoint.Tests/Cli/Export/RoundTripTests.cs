@@ -71,7 +71,7 @@ public sealed class RoundTripTests(ExportHost host) : IAsyncLifetime
         Assert.Equal((Hour + 1, Hour + 2), (shown.Attributes.RetentionDuration, shown.RetentionDuration));
     }
 
-    [Fact(DisplayName = "The file of the first release imports whole; what has expired or has no retention is reported, also in JSON")]
+    [Fact(DisplayName = "The file of the first release imports whole; what has expired is reported, also in JSON")]
     public async Task First_release()
     {
         File.WriteAllBytes(_file.Path, Convert.FromHexString(ExportFileTests.Old));
@@ -80,10 +80,8 @@ public sealed class RoundTripTests(ExportHost host) : IAsyncLifetime
 
         Assert.Equal("two", (await host.OkAsync("get", "words", "a")).Out);
         Assert.Equal(1, report.GetProperty("expiredLeftOut").GetInt32());
-        Assert.Collection(
-            report.GetProperty("notes").EnumerateArray().Select(note => note.GetString()),
-            note => Assert.StartsWith("1 sections have expired", note, StringComparison.Ordinal),
-            note => Assert.StartsWith("other has retention 0", note, StringComparison.Ordinal));
+        Assert.StartsWith("1 sections have expired", Assert.Single(report.GetProperty("notes").EnumerateArray()).GetString());
+        Assert.Contains("other", (await host.OkAsync("list")).Out, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "import --retention keeps a checkpoint without retention until its program is back")]
@@ -100,6 +98,23 @@ public sealed class RoundTripTests(ExportHost host) : IAsyncLifetime
         await OpenAsync(program, "safCkpt=a", attributes);
         var shown = await program.ShowAsync("safCkpt=a");
         Assert.Equal((3, Hour), (shown.NumSections, shown.RetentionDuration));
+    }
+
+    [Fact(DisplayName = "import keeps a checkpoint with the retention 0 until its first open, and it goes at that program's close")]
+    public async Task Kept_until_opened()
+    {
+        var attributes = Usual with { RetentionDuration = 0 };
+        await using var program = await host.ConnectAsCProgramAsync();
+        await FillAsync(program, await OpenAsync(program, "safCkpt=a", attributes), attributes);
+        await host.OkAsync("export", _file.Path);
+        await host.EmptyAsync();
+
+        Assert.Equal("", (await host.OkAsync("import", _file.Path)).Error);
+
+        var shown = await program.ShowAsync("safCkpt=a");
+        Assert.Equal((3, 0, 0), (shown.NumSections, shown.RetentionDuration, shown.NumOpeners));
+        await program.Calls.CallAsync(new SessionProtocol.Close(await OpenAsync(program, "safCkpt=a", attributes)), default);
+        Assert.Null(await program.TryShowAsync("safCkpt=a"));
     }
 
     private static async Task<ulong> OpenAsync(CheckpointClient program, CheckpointName name, CreationAttributes attributes) =>

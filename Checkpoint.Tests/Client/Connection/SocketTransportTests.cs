@@ -17,7 +17,7 @@ public sealed class SocketTransportTests : GatewayFixture
         await using (var client = await CheckpointClient.ConnectAsync(At(Options.SocketPath)))
         {
             Assert.Equal((ConnectionStatus.Connected, "node1", 1), (client.Status, client.HostName, Server.ClientCount));
-            await using var handle = await client.OpenOrCreateAsync(Name, CheckpointAttributes.Of(Attributes));
+            await using var handle = await client.OpenAsync(Name);
             await Task.WhenAll(Enumerable.Range(0, 500).Select(i => handle.WriteAsync(default, i, new byte[i * 10]).AsTask()));
         }
 
@@ -29,7 +29,7 @@ public sealed class SocketTransportTests : GatewayFixture
     {
         var patience = TimeSpan.FromSeconds(30);
         await using var client = await CheckpointClient.ConnectAsync(At(Options.SocketPath) with { SilenceMax = patience, CallTimeout = patience });
-        await using var handle = await client.OpenOrCreateAsync(Name, CheckpointAttributes.Of(Attributes));
+        await using var handle = await client.OpenAsync(Name);
         await Task.Run(async () =>
         {
             for (var call = 1; call <= 600; call++)

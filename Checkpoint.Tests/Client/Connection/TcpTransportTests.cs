@@ -41,7 +41,7 @@ public sealed class TcpTransportTests : GatewayFixture
         {
             Assert.Equal("node1", client.HostName);
             await AwaitConditionAsync(() => Task.FromResult(gateway.ClientCount == 1), TimeSpan.FromSeconds(20)); // A second attempt to join may have been faster.
-            await using var handle = await client.OpenOrCreateAsync(Name, CheckpointAttributes.Of(Attributes));
+            await using var handle = await client.OpenAsync(Name);
             await Task.WhenAll(Enumerable.Range(0, 300).Select(i => handle.WriteAsync(default, i, new byte[i * 10]).AsTask()));
             var big = new byte[5_000_000];
             new Random(7).NextBytes(big);

@@ -12,7 +12,7 @@ await using var redis = await ConnectionMultiplexer.ConnectAsync(cache);
 var app = builder.Build();
 app.MapGet("/", async (ICheckpointClient client, string name = "stranger") =>
 {
-    await using var visitors = await client.OpenOrCreateAsync("visitors", new() { Retention = Timeout.InfiniteTimeSpan });
+    await using var visitors = await client.OpenOrCreateAsync("visitors");
     var previous = await visitors.TryReadAsync("last", VisitorJson.Default.Visitor);
     await visitors.SetAsync("last", new Visitor(name), VisitorJson.Default.Visitor);
 

@@ -13,8 +13,14 @@ public sealed record CheckpointAttributes
     public CreationFlags Flags { get; init; } = CreationFlags.WriteAllReplicas;
 
     /// <summary>How long the checkpoint stays after its last close (retentionDuration); <see cref="ICheckpoint.SetRetentionAsync"/> changes it.</summary>
-    /// <value>0 or above, by default an hour; <see cref="Timeout.InfiniteTimeSpan"/> is for ever.</value>
-    public TimeSpan Retention { get; init; } = TimeSpan.FromHours(1);
+    /// <value>
+    /// 0 or above; by default <see cref="Timeout.InfiniteTimeSpan"/>, which is forever. If you set it, an open raises a shorter retention.
+    /// </value>
+    public TimeSpan Retention
+    {
+        get => NamedRetention ?? Timeout.InfiniteTimeSpan;
+        init => NamedRetention = value;
+    }
 
     /// <summary>Sections at most (maxSections); one more is NO_SPACE. 1 makes a checkpoint of one section without an id, <see cref="SectionId.Default"/>.</summary>
     /// <value>1 to 4,294,967,295, by default 65,536. Sections that do not exist cost nothing.</value>
@@ -31,6 +37,18 @@ public sealed record CheckpointAttributes
     /// <summary>What all sections are meant to take together (checkpointSize). Declared for other implementations of the standard, and not enforced.</summary>
     /// <value>Bytes, by default 0; at most <see cref="MaxSections"/> times <see cref="MaxSectionSize"/>.</value>
     public long CheckpointSize { get; init; }
+
+    /// <summary>Null unless the program has set <see cref="Retention"/>.</summary>
+    internal TimeSpan? NamedRetention { get; init; }
+
+    private (CreationFlags, TimeSpan, long, long, long, long) Values =>
+        (Flags, Retention, MaxSections, MaxSectionSize, MaxSectionIdSize, CheckpointSize);
+
+    /// <summary>Compares the values, whether they were set or are the defaults.</summary>
+    public bool Equals(CheckpointAttributes? other) => other is not null && Values == other.Values;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Values.GetHashCode();
 
     /// <summary>Why nothing can be created with them; each begins with the property's name.</summary>
     internal IEnumerable<string> Faults()

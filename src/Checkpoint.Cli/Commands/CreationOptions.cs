@@ -20,7 +20,7 @@ public sealed class CreationOptions
 
     private readonly Option<bool> _collocated = new("--collocated") { Description = "For a new checkpoint: make it collocated" };
     private readonly ValueOption<long> _retention =
-        Values.Duration("--retention", "For a new checkpoint: how long it is kept after the last close", Defaults.RetentionDuration);
+        Values.Duration("--retention", "How long it is kept after the last close; raises a shorter retention", Defaults.RetentionDuration);
 
     private readonly ValueOption<int> _maxSections = Values.Count("--max-sections", "For a new checkpoint: the most sections; with 1 it has only the default section", (int)Defaults.MaxSections);
     private readonly ValueOption<long?> _maxSectionSize =
@@ -57,7 +57,8 @@ public sealed class CreationOptions
             : attributes;
     }
 
-    public bool AreGiven(ParseResult parsed) => All.Any(option => UnusedOptions.IsGiven(parsed, option));
+    /// <returns>Nanoseconds; null without <c>--retention</c>.</returns>
+    public long? NamedRetention(ParseResult parsed) => UnusedOptions.IsGiven(parsed, _retention) ? _retention.Of(parsed) : null;
 
     /// <summary>A warning for each given option that asks for something else than the checkpoint has.</summary>
     public IEnumerable<string> Unused(ParseResult parsed, CreationAttributes wanted, SessionProtocol.CheckpointDetail existing)
@@ -65,7 +66,7 @@ public sealed class CreationOptions
         var (has, name) = (existing.Attributes.AsDeclared(), EscapedText.Quoted(existing.Name.ToString()));
         (Option Option, bool IsMet)[] wishes =
         [
-            (_retention, wanted.RetentionDuration == existing.RetentionDuration),
+            (_retention, wanted.RetentionDuration >= existing.RetentionDuration),
             (_kind, (wanted.Flags | CreationFlags.Collocated) == (has.Flags | CreationFlags.Collocated)),
             (_collocated, wanted.Flags.IsCollocated() == has.Flags.IsCollocated()),
             (_maxSections, wanted.MaxSections == has.MaxSections),
@@ -79,7 +80,7 @@ public sealed class CreationOptions
         string AdviceFor(Option option)
         {
             if (option == _retention)
-                return $"To change it: checkpoint retention {name} {ValueOf(option)}";
+                return $"To shorten it: checkpoint retention {name} {ValueOf(option)}";
             var isHigher = LimitSet.Of(wanted).Above(LimitSet.Of(has)).Any(limit => limit.Option == option.Name);
             return isHigher && (option != _maxSections || has.MaxSections > 1)
                 ? $"To raise it: checkpoint raise {name} {option.Name} {ValueOf(option)}"

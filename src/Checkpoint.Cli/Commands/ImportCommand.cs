@@ -10,15 +10,12 @@ namespace Checkpoint.Cli.Commands;
 /// <summary>Makes the checkpoints that <c>export</c> has saved, all of them or none.</summary>
 public static class ImportCommand
 {
-    /// <summary>Nanoseconds. With less, a checkpoint is likely to be gone before its program has started.</summary>
-    private const long ShortRetention = 60 * AisTime.NanosecondsPerSecond;
-
     public static Command Build(CommandTree tree)
     {
         var file = new Argument<string>("FILE") { Description = "A file written by 'checkpoint export'; - is standard input" };
         var replace = new Option<bool>("--replace") { Description = "Delete checkpoints of the same names first; never one that a program has open" };
         var backup = new Option<string?>("--backup") { Description = "Where --replace saves what it deletes [default: FILE.replaced]", HelpName = "FILE" };
-        var retention = Values.Duration("--retention", "Raise shorter retentions to this, so that programs have time to start", 0);
+        var retention = Values.Duration("--retention", "Raise shorter retentions to this", 0);
         var names = new Argument<string[]>("NAME") { Description = "Only these checkpoints; * matches anything", Arity = ArgumentArity.ZeroOrMore };
         var rename = Values.NameOption("--as", "Restore one checkpoint under this name");
         var list = new Option<bool>("--list") { Description = "Only check the file and list its checkpoints; needs no host" };
@@ -87,10 +84,8 @@ public static class ImportCommand
 
         if (importer.Expired > 0)
             notes.Add($"{importer.Expired} sections have expired since the export: they are skipped");
-        notes.AddRange(
-            from planned in input.Plan
-            where retentionMin == 0 && planned.Checkpoint.Retention < ShortRetention
-            select $"{planned.Checkpoint.Name} has retention {DurationText.Of(planned.Checkpoint.Retention)}: it is gone again after that time unless a program has it open; see --retention");
+        notes.AddRange(importer.KeptForAnHour.Select(name =>
+            $"{name} now has the retention 1h: to keep its own until its first open, import it after 'checkpoint upgrade'"));
         Report(invocation, path, input.Plan, importer, notes);
     }
 

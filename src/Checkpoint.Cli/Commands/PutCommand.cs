@@ -17,7 +17,7 @@ public static class PutCommand
         var value = new Argument<string?>("TEXT") { Description = "The content, as UTF-8 without a newline", Arity = ArgumentArity.ZeroOrOne };
         var file = new Option<string?>("--file") { Description = "Take the bytes from a file; - is standard input", HelpName = "FILE" };
         var text = new Option<string?>("--text") { Description = "The same as TEXT, also for a text that begins with -" };
-        var expires = Values.Duration("--expires", "For a new section: its lifetime", AisTime.End);
+        var expires = Values.Duration("--expires", "The section's lifetime from now; without it, it keeps its own", AisTime.End);
         var creation = new CreationOptions();
         var command = new Command("put", "Write a section; create the checkpoint and the section if needed")
         {
@@ -32,7 +32,8 @@ public static class PutCommand
                 invocation, parsed.GetRequiredValue(name), parsed.GetRequiredValue(section)[0], data, expires.Of(parsed), attributes)
             {
                 HasExpires = UnusedOptions.IsGiven(parsed, expires),
-                Unused = creation.AreGiven(parsed) ? existing => creation.Unused(parsed, attributes, existing) : null,
+                Retention = creation.NamedRetention(parsed),
+                Unused = existing => creation.Unused(parsed, attributes, existing),
             };
             await put.RunAsync(cancel);
         });
@@ -51,61 +52,103 @@ public static class PutCommand
     private sealed class Put(
         Invocation invocation, CheckpointName name, SectionId section, ReadOnlyMemory<byte> data, long lifetime, CreationAttributes attributes)
     {
+        private const string DefaultSectionAdvice = "a default section is only in a checkpoint made with --max-sections 1";
+
         private bool _checkpointCreated;
         private bool _sectionCreated;
 
         public bool HasExpires { get; init; }
 
-        /// <summary>The warnings for a checkpoint that exists; null if no option of a creation was given.</summary>
-        public Func<SessionProtocol.CheckpointDetail, IEnumerable<string>>? Unused { get; init; }
+        /// <summary>Nanoseconds; null if the command names none.</summary>
+        public long? Retention { get; init; }
+
+        /// <summary>The warnings for a checkpoint that exists.</summary>
+        public required Func<SessionProtocol.CheckpointDetail, IEnumerable<string>> Unused { get; init; }
 
         public async Task RunAsync(CancellationToken cancel)
         {
+            if (section.IsDefault && lifetime != AisTime.End)
+                throw new CliFailure(ExitCode.Usage, "the default section never expires", "leave out --expires, or name a section");
             await using var link = await invocation.ConnectAsync(cancel);
             var opened = await OpenAsync(link, cancel);
-            await WriteAsync(link, opened, cancel);
+            var warnings = _checkpointCreated ? [] : await MeetExistingAsync(link, opened, cancel);
+            try
+            {
+                await (HasExpires && !section.IsDefault ? SetAsync(link, opened, cancel) : WriteAsync(link, opened, cancel));
+            }
+            catch (CheckpointException refused) when (_checkpointCreated && refused.Status != AisStatus.Timeout)
+            {
+                await UndoCreationAsync(link, opened, cancel);
+                throw;
+            }
+
             await link.CloseAsync(opened, cancel);
-            FailureReport.Warn(invocation.Terminal, await WarningsAsync(link, cancel), invocation.Json);
+            FailureReport.Warn(invocation.Terminal, warnings, invocation.Json);
             if (invocation.Json)
                 JsonOutput.Document(invocation.Terminal, ToJson(), CommandShapes.Default.PutJson);
             else
                 invocation.Terminal.Out.WriteLine(Sentence());
         }
 
-        private async Task<List<string>> WarningsAsync(HostLink link, CancellationToken cancel)
+        /// <summary>Raises the retention before the write, so that a failure leaves no data with less than was asked for.</summary>
+        /// <returns>The warnings about options that have no effect.</returns>
+        private async Task<List<string>> MeetExistingAsync(HostLink link, ICheckpoint opened, CancellationToken cancel)
         {
-            List<string> warnings = [];
-            if (!_checkpointCreated && Unused is not null)
-            {
-                var existing = await TryShowAsync(link, cancel);
-                warnings.AddRange(existing is null ? ["the options for a new checkpoint have no effect, because it exists"] : Unused(existing));
-            }
-
-            if (!_sectionCreated && HasExpires)
-                warnings.Add(section.IsDefault
-                    ? "--expires has no effect, because the default section never expires"
-                    : "--expires has no effect, because the section exists. For a new lifetime, run this before the put: "
-                        + $"checkpoint delete {EscapedText.Quoted(name.ToString())} {EscapedText.Quoted(section.ToString())}");
-            return warnings;
+            var existing = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
+            if (!RetentionRaise.IsDue(existing.RetentionDuration, Retention))
+                return [.. Unused(existing)];
+            var raising = await link.CallAsync(client => RetentionRaise.OpenAsync(client, opened, cancel), cancel);
+            await link.CallAsync(client => client.SetRetentionAsync(raising, attributes.RetentionDuration, cancel), cancel);
+            await link.CloseAsync(raising, cancel);
+            var change = $"from {DurationText.Of(existing.RetentionDuration)} to {DurationText.Of(attributes.RetentionDuration)}";
+            var why = Retention is null ? ", because one hour was the default of 0.9" : "";
+            var note = $"raised the retention of {name} {change}{why}";
+            if (invocation.Json)
+                return [note, .. Unused(existing)];
+            invocation.Terminal.Error.WriteLine($"checkpoint: note: {note}");
+            return [.. Unused(existing)];
         }
 
-        /// <summary>The write has succeeded, so a failure here must not fail the command.</summary>
-        private async Task<SessionProtocol.CheckpointDetail?> TryShowAsync(HostLink link, CancellationToken cancel)
+        /// <summary>An empty checkpoint would defeat the next put, whose options apply only to a new one.</summary>
+        private async Task UndoCreationAsync(HostLink link, ICheckpoint opened, CancellationToken cancel)
         {
             try
             {
-                return await link.TryAskAsync<SessionProtocol.CheckpointDetail>(new SessionProtocol.ShowCheckpoint(name), cancel);
+                // Another command or a program may have created it at the same moment, and then it is not ours to delete.
+                var present = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
+                var isEmpty = present.UsedSize == 0 && present.NumSections <= (attributes.HasDefaultSection ? 1 : 0);
+                if (present.Incarnation == opened.Incarnation && present.NumOpeners == 1 && isEmpty)
+                    await link.CallAsync(client => client.UnlinkAsync(name, cancel), cancel);
             }
-            catch (CliFailure closed) when (closed.ExitCode == ExitCode.Unreachable)
+            catch (Exception fault) when (fault is CheckpointException or CliFailure)
             {
-                return null;
+                invocation.Terminal.Error.WriteLine($"checkpoint: note: {name} may be left empty: 'checkpoint show' tells");
             }
+        }
+
+        /// <summary>The host would refuse these too, but only after the creation, and with advice for a checkpoint that exists.</summary>
+        private void RequireFit()
+        {
+            if (section.IsDefault != attributes.HasDefaultSection)
+                throw section.IsDefault
+                    ? CliFailure.Refused(AisStatus.NotExist, $"no checkpoint {name}", DefaultSectionAdvice)
+                    : Invalid("with --max-sections 1 a checkpoint has only the default section", "name the section \"\", or allow more");
+            if ((ulong)data.Length > attributes.MaxSectionSize)
+                throw Invalid($"{data.Length} bytes are above max-section-size {attributes.MaxSectionSize}", "raise --max-section-size");
+            if ((ulong)section.Length > attributes.MaxSectionIdSize)
+                throw Invalid(
+                    $"a section id of {section.Length} bytes is above max-section-id-size {attributes.MaxSectionIdSize}",
+                    $"add --max-section-id-size {section.Length}");
+
+            static CliFailure Invalid(string reason, string advice) =>
+                CliFailure.Refused(AisStatus.InvalidParam, $"{reason}; nothing was created", advice);
         }
 
         private async Task<ICheckpoint> OpenAsync(HostLink link, CancellationToken cancel)
         {
             if (await link.CallAsync(client => client.TryOpenAsync(name, OpenFlags.Write, cancel), cancel) is { } existing)
                 return existing;
+            RequireFit();
             try
             {
                 var created = await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Write, cancel), cancel);
@@ -127,8 +170,10 @@ public static class PutCommand
             }
             catch (CheckpointException missing) when (missing.Status == AisStatus.NotExist)
             {
+                if (section.IsDefault && opened.Attributes.MaxSections == 1)
+                    throw; // It has that section, but no active replica.
                 if (section.IsDefault)
-                    throw CliFailure.Refused(missing.Status, missing.Reason, "a default section is only in a checkpoint made with --max-sections 1");
+                    throw CliFailure.Refused(missing.Status, missing.Reason, DefaultSectionAdvice);
                 try
                 {
                     await link.CallAsync(_ => opened.CreateSectionAsync(section, data, ExpirationTime(), cancel), cancel);
@@ -143,6 +188,21 @@ public static class PutCommand
             Task OverwriteAsync() => link.CallAsync(_ => opened.OverwriteAsync(section, data, cancel), cancel);
         }
 
+        /// <summary>Content and lifetime change in one update, so the old lifetime cannot end the new content.</summary>
+        private async Task SetAsync(HostLink link, ICheckpoint opened, CancellationToken cancel)
+        {
+            try
+            {
+                await link.CallAsync(_ => opened.CreateSectionAsync(section, data, ExpirationTime(), cancel), cancel);
+                _sectionCreated = true;
+            }
+            catch (CheckpointException exists) when (exists.Status is AisStatus.Exist or AisStatus.NoSpace or AisStatus.NoMemory)
+            {
+                // A checkpoint or a host that has no room for another section may still have this one.
+                await link.CallAsync(_ => opened.SetAsync(section, data, ExpirationTime(), cancel: cancel), cancel);
+            }
+        }
+
         /// <summary>A lifetime that goes past the end of SaTimeT is one without end.</summary>
         private DateTimeOffset? ExpirationTime()
         {
@@ -155,9 +215,10 @@ public static class PutCommand
         private string Sentence()
         {
             var did = _sectionCreated ? "created" : "overwritten";
-            var created = _checkpointCreated
-                ? $"; checkpoint created ({KindText.Of(attributes.Flags)}, kept {DurationText.Of(attributes.RetentionDuration)} after its last close)"
-                : "";
+            var kept = attributes.RetentionDuration == AisTime.End
+                ? "until it is unlinked"
+                : $"{DurationText.Of(attributes.RetentionDuration)} after its last close";
+            var created = _checkpointCreated ? $"; checkpoint created ({KindText.Of(attributes.Flags)}, kept {kept})" : "";
             return $"section {section} {did}, {data.Length} bytes{created}";
         }
     }

@@ -7,6 +7,7 @@ namespace Checkpoint.Cli.Export;
 /// <summary>
 /// Makes the checkpoints of an export file, several at a time. One with a short retention stays open until all are there, so that it is not
 /// deleted meanwhile. When one cannot be made, all that were made are deleted again.
+/// One whose retention is too short for a program to start is kept until its first open.
 /// </summary>
 /// <param name="replaced">Those that exist: each is deleted as its successor is made.</param>
 /// <param name="kept">The export file that they are in, for a note after a failure; null if the caller puts them back.</param>
@@ -19,6 +20,10 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <summary>Nanoseconds. No import takes that long, and an early close saves the host another start of the checkpoint's entity.</summary>
     private const long LongRetention = 3600 * AisTime.NanosecondsPerSecond;
 
+    /// <summary>Nanoseconds. With less, a checkpoint is likely to be gone before its program has started.</summary>
+    private const long ShortRetention = 60 * AisTime.NanosecondsPerSecond;
+
+    private readonly ConcurrentQueue<CheckpointName> _keptForAnHour = [];
     private readonly ConcurrentDictionary<CheckpointName, Target> _made = [];
     private readonly ConcurrentQueue<CheckpointName> _deleted = [];
     private readonly ImportSteps _steps = new();
@@ -36,6 +41,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
 
     /// <summary>The replaced checkpoints that it has deleted so far, or has tried to.</summary>
     public IReadOnlyCollection<CheckpointName> Deleted => _deleted;
+
+    /// <summary>Those whose retention was raised, because the protocol of 0.9 cannot keep them until their first open.</summary>
+    public IEnumerable<CheckpointName> KeptForAnHour => _keptForAnHour;
 
     public async Task RunAsync(Stream file, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
     {
@@ -170,7 +178,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
 
         var first = checkpoint.LimitsAtCreation;
         var attributes = first?.ApplyTo(checkpoint.Attributes) ?? checkpoint.Attributes;
-        var made = await link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, OpenFlags.Read | OpenFlags.Write, cancel), cancel);
+        var made = await CreateAsync(target, checkpoint, attributes, cancel);
         target.Opened = made;
         _made[checkpoint.Name] = target;
         if ((await link.CallAsync(client => client.ShowAsync(checkpoint.Name, cancel), cancel)) is { NumOpeners: > 1 } or { UsedSize: > 0 })
@@ -185,6 +193,32 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             await link.CallAsync(_ => made.SetActiveReplicaAsync(cancel), cancel);
         if (target.Retention != attributes.RetentionDuration)
             await link.CallAsync(client => client.SetRetentionAsync(made, target.Retention, cancel), cancel);
+    }
+
+    private async Task<ICheckpoint> CreateAsync(
+        Target target, ExportRecord.Checkpoint checkpoint, CreationAttributes attributes, CancellationToken cancel)
+    {
+        const OpenFlags Access = OpenFlags.Read | OpenFlags.Write;
+        if (checkpoint.Retention >= ShortRetention)
+            return await OpenAsync(Access);
+        try
+        {
+            return await OpenAsync(Access | OwnOpenFlags.Imports);
+        }
+        catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
+        {
+            // The protocol of 0.9 has only the retention to keep it.
+            if (retentionMin == 0)
+            {
+                target.Retention = LongRetention;
+                _keptForAnHour.Enqueue(checkpoint.Name);
+            }
+
+            return await OpenAsync(Access);
+        }
+
+        Task<ICheckpoint> OpenAsync(OpenFlags flags) =>
+            target.Link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, flags, cancel), cancel);
     }
 
     private async Task AddAsync(Target target, ExportRecord.Section section, CancellationToken cancel)
@@ -266,6 +300,8 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <param name="Retention">Nanoseconds.</param>
     private sealed record Target(HostLink Link, long Retention)
     {
+        public long Retention { get; set; } = Retention;
+
         /// <summary>Set by its first step.</summary>
         public ICheckpoint Opened { get; set; } = null!;
     }

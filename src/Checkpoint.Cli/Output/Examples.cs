@@ -21,7 +21,7 @@ public static class Examples
         ["show"] = ["checkpoint show calls --sections"],
         ["get"] = ["checkpoint get calls call-7"],
         ["dump"] = ["checkpoint dump calls"],
-        ["put"] = ["checkpoint put calls call-7 talking --retention forever", "checkpoint put calls picture --file picture.png --retention forever"],
+        ["put"] = ["checkpoint put calls call-7 talking", "checkpoint put calls picture --file picture.png --expires 1h"],
         ["delete"] = ["checkpoint delete calls call-7"],
         ["verify"] = ["checkpoint verify", "checkpoint verify calls"],
         ["unlink"] = ["checkpoint unlink calls"],

@@ -10,7 +10,7 @@ public enum PastExpiration : byte
     /// <summary>The section is due at once.</summary>
     IsDue = 0,
 
-    /// <summary>A section that is created with it is kept for ever.</summary>
+    /// <summary>A section that is created with it is kept for ever, if the time is over a year past.</summary>
     IsForEverAtCreate = 1,
 
     /// <summary>Setting it is INVALID_PARAM.</summary>

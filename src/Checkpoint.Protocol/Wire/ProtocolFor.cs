@@ -17,4 +17,7 @@ public static class ProtocolFor
 
     /// <summary>Transactions with keyspace events, and conditions that a section has stayed absent or that none was created.</summary>
     internal const int RedisTransactions = 11;
+
+    /// <summary><see cref="OwnOpenFlags"/>, and the message and the rows that follow from them.</summary>
+    internal const int RetentionFlags = 11;
 }

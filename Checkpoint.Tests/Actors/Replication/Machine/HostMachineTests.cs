@@ -479,7 +479,7 @@ public sealed class HostMachineTests
         Assert.Equal([new Gone(checkpoint)], pump.Pushed);
     }
 
-    [Theory(DisplayName = "Whether an expiration time is past the clock of the orderer says, an hour ahead or behind that of the host that asks")]
+    [Theory(DisplayName = "The primary's clock says whether an expiration is past, and only one over a year past means for ever")]
     [InlineData(+3600)]
     [InlineData(-3600)]
     public void Past_expiration(int ordererAheadSeconds)
@@ -495,15 +495,20 @@ public sealed class HostMachineTests
             var section = new SectionId($"s{host}");
             Assert.Equal(AisStatus.Ok, Change(host, new ContentOp.CreateSection(section, soon, default)).Status);
             pump.Pass(TimeSpan.FromSeconds(1)); // Were it due, it would be gone.
-            Assert.Equal(isPast ? AisTime.End : soon, ExpirationOf(section));
-            Assert.Equal(isPast ? AisStatus.InvalidParam : AisStatus.Ok, Change(host, new ContentOp.SetExpiration(section, soon)).Status);
+            Assert.Equal(isPast ? null : soon, ExpirationOf(section));
+
+            var mistaken = new SectionId($"duration{host}");
+            Assert.Equal(AisStatus.Ok, Change(host, new ContentOp.CreateSection(mistaken, AisTime.NanosecondsPerSecond, default)).Status);
+            pump.Pass(TimeSpan.FromSeconds(1));
+            Assert.Equal(AisTime.End, ExpirationOf(mistaken));
+            Assert.Equal(isPast ? AisStatus.InvalidParam : AisStatus.Ok, Change(host, new ContentOp.SetExpiration(mistaken, soon)).Status);
         }
 
         ContentResult Change(int host, ContentOp op) => pump.Ask<ChangeAnswer>(host, (number, deadline) => new Change(
             number, checkpoint, new SessionId(new Guid(host + 1, 0, 0, new byte[8])), 7, op, deadline) { Past = OpenSaf }).Result;
 
-        long ExpirationOf(SectionId section) => pump.Query(1, checkpoint, new QueryBody.DescribeSections([section]))
-            .As<QueryResult.SectionsDescribed>().Descriptors[0]!.ExpirationTime;
+        long? ExpirationOf(SectionId section) => pump.Query(1, checkpoint, new QueryBody.DescribeSections([section]))
+            .As<QueryResult.SectionsDescribed>().Descriptors[0]?.ExpirationTime;
     }
 
     [Fact(DisplayName = "A section that openais creates without an active replica, from any host, is there once a replica is active")]
