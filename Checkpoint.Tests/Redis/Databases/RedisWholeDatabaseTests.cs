@@ -81,6 +81,10 @@ public sealed class RedisWholeDatabaseTests() : ConnectedRedisTests(2)
         Assert.Equal(replies[^1].Items![0].Items!.Count, replies[^1].Items![1].Number);
     }
 
+    [Fact(DisplayName = "KEYS in a pipeline sees the writes before it, and not those behind it")]
+    public async Task Pipelined() =>
+        Assert.Equal("+OK; *[$a]; :1; +OK; *[$b]; :1", await Client.SayAsync("SET a 1; KEYS *; DEL a; SET b 1; KEYS *; DEL b"));
+
     [Fact(DisplayName = "KEYS leaves out a key whose time has come, although the primary has not deleted it yet")]
     public async Task Overdue()
     {

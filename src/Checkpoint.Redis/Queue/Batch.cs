@@ -109,9 +109,13 @@ internal sealed class Batch(List<Work> works)
         {
             PrepareLookup();
         }
-        catch (NeedsSnapshotException) when (works.Count == 1)
+        catch (NeedsSnapshotException unmet)
         {
-            PrepareSnapshotOfAll();
+            // A filter cannot decide this, because it runs before the commands behind this one are left out.
+            if (works.Count == 1)
+                PrepareSnapshotOfAll();
+            else
+                Failure = unmet;
         }
         catch (WireFormatException damage)
         {
@@ -120,7 +124,7 @@ internal sealed class Batch(List<Work> works)
         catch (Exception failure)
         {
             Failure = failure;
-            if (failure is not (NeedsPoolException or NeedsSnapshotException or WaitException or LimitException or ReplyException))
+            if (failure is not (NeedsPoolException or WaitException or LimitException or ReplyException))
                 (Bugs ??= []).Add(failure);
         }
     }
