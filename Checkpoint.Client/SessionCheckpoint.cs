@@ -199,6 +199,14 @@ internal sealed class SessionCheckpoint : ICheckpoint
     public async ValueTask<CheckpointStatus> GetStatusAsync(CancellationToken cancel = default) =>
         (await DescriptorAsync(cancel).ConfigureAwait(false)).ToStatus();
 
+    /// <returns>Null if the checkpoint is unlinked.</returns>
+    internal async ValueTask<ScanPage?> TryScanAsync(uint cursor)
+    {
+        var answer = await _client.Calls.TryCallAsync(new SessionProtocol.Scan(_id, cursor), default, AisStatus.BadOperation)
+            .ConfigureAwait(false);
+        return answer.Status == AisStatus.BadOperation ? null : ScanPage.Read(CallDoor.Expect<SessionProtocol.Data>(answer).Buffers[0]);
+    }
+
     internal async ValueTask<CheckpointDescriptor> DescriptorAsync(CancellationToken cancel)
     {
         var status = await _client.Calls.CallAsync<SessionProtocol.Status>(new SessionProtocol.GetStatus(_id), cancel).ConfigureAwait(false);

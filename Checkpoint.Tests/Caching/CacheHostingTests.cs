@@ -19,7 +19,7 @@ public sealed class CacheHostingTests
         Assert.Equal(
             [
                 "checkpoint cache: Name = '', must have 1 to 2048 bytes",
-                "checkpoint cache: MaxEntries = 1, must be 16 to 10,000,000",
+                "checkpoint cache: MaxEntries = 1, must be at least 16",
                 "checkpoint cache: MaxBytes = 2, must be at least 1048576",
                 "checkpoint cache: MaxEntrySize = 3, must be 1024 to 67108864",
                 "checkpoint cache: Retention = -00:00:01, must be 0 or above",

@@ -9,7 +9,7 @@ namespace Checkpoint.Caching;
 /// of the entry's header. That changes no byte, even if the entry was set meanwhile, but updates the section's modification time.
 /// No read waits for it. Touches go out in batches, when <see cref="PendingReads"/> says so.
 /// </summary>
-internal sealed class AccessRecorder(SharedCheckpoint shared, CheckpointCacheOptions options, CacheLog log)
+internal sealed class AccessRecorder(SharedCheckpoint shared, CheckpointCacheOptions options, CacheCensus census, CacheLog log)
 {
     /// <summary>Touches per write. Hosts apply that many in one step.</summary>
     private const int BatchMax = 128;
@@ -62,8 +62,11 @@ internal sealed class AccessRecorder(SharedCheckpoint shared, CheckpointCacheOpt
     }
 
     /// <summary>Well below the time in which servers can replace all entries, at some 10,000 entries or 64 MiB per second.</summary>
-    private static TimeSpan PeriodOf(CheckpointCacheOptions options) =>
-        TimeSpan.FromSeconds(Math.Clamp(Math.Min(options.MaxEntries / 20_000.0, options.MaxBytes / (double)(128 << 20)), 0.01, 60));
+    private static TimeSpan PeriodOf(CheckpointCacheOptions options)
+    {
+        var secondsByBytes = options.SharesMemory ? 2 : options.MaxBytes / (double)(128 << 20);
+        return TimeSpan.FromSeconds(Math.Clamp(Math.Min(options.MaxEntries / 20_000.0, secondsByBytes), 0.01, 60));
+    }
 
     private void Run()
     {
@@ -105,7 +108,9 @@ internal sealed class AccessRecorder(SharedCheckpoint shared, CheckpointCacheOpt
         try
         {
             var status = BlockingCalls.Run(() => shared.DoAsync(checkpoint => checkpoint.GetStatusAsync(), CancellationToken.None));
-            return status.SectionCount < status.Attributes.MaxSections / 2 && status.UsedBytes < options.MaxBytes / 2;
+            if (status.SectionCount >= status.Attributes.MaxSections / 2 || status.UsedBytes >= options.MaxBytes / 2)
+                return false;
+            return BlockingCalls.Run(census.ReadMemoryAsync) is not { } memory || memory.UsedBytes < memory.CachesMaxBytes / 2;
         }
         catch (Exception e) // Nothing awaits this work, and reads must still be recorded.
         {

@@ -10,8 +10,9 @@ internal sealed partial class CacheLog(ILogger logger)
     [LoggerMessage(1, LogLevel.Warning, "{Warning}")]
     public partial void NotAsConfigured(string warning);
 
-    [LoggerMessage(2, LogLevel.Warning, "{Name} was full with {Entries} entries of {Bytes} bytes: the {Dropped} least recently used were evicted")]
-    public partial void Dropped(CheckpointName name, int entries, long bytes, int dropped);
+    [LoggerMessage(
+        2, LogLevel.Warning, "{Name} had {Entries} entries of {Bytes} bytes at {Limit}: the {Dropped} least recently used were evicted")]
+    public partial void Dropped(CheckpointName name, int entries, long bytes, string limit, int dropped);
 
     [LoggerMessage(3, LogLevel.Warning, "an entry was read, and its sliding expiration could not be moved; the next read tries it again")]
     public partial void NotMoved(CheckpointException fault);
@@ -27,4 +28,7 @@ internal sealed partial class CacheLog(ILogger logger)
 
     [LoggerMessage(7, LogLevel.Debug, "the size of the cache could not be read; reads are recorded as if it were full")]
     public partial void SizeUnknown(Exception fault);
+
+    [LoggerMessage(8, LogLevel.Debug, "it is not known yet whether {Name} is a cache: {Reason}")]
+    public partial void NotExamined(CheckpointName name, string? reason);
 }

@@ -4,96 +4,97 @@ using Checkpoint.Transport.Threads;
 namespace Checkpoint.Caching;
 
 /// <summary>
-/// Makes room in a cache that is full: a cache evicts, it does not fail. The least recently used entries go first (<see cref="AccessRecorder"/>). It works on
-/// threads of its own, since synchronous callers wait for it.
+/// Holds writes back while room is made for them: a cache evicts, it does not fail. It works on a thread of its own, since synchronous
+/// callers wait for it.
 /// </summary>
-internal sealed class CacheRoom(long maxBytes, AccessRecorder uses, CacheLog log)
+internal sealed class CacheRoom(SharedCheckpoint shared, CacheEviction eviction)
 {
-    /// <summary>Dropped at a time, so that a full cache is not walked through for each entry.</summary>
-    private const int Share = 16;
-
-    private const int DeletionsAtATime = 128;
-
-    /// <summary>Of one write. Each further round needs others who took the room that was made for it; so many in a row are no accident.</summary>
+    /// <summary>Of one write. Each further round needs others who took the room that was made for it.</summary>
     private const int RoundsMax = 8;
+
+    /// <summary>The primary learns of freed memory from the other hosts' heartbeats. These pauses add up to a second.</summary>
+    private const int PausesMax = 50;
 
     /// <summary>One caller at a time, so the others find that there is room.</summary>
     private readonly WorkerThreads _turn = new("cache eviction", 1);
+    private readonly Lock _gate = new();
+    private Task _look = Task.CompletedTask;
     private long _left; // To write until the next look. Nobody knows what is there when a server begins.
 
-    /// <summary>Makes room before the write when this server has written a share of what may be there, and when the service says that the cache is full.</summary>
+    /// <summary>Makes room before the write when this server has written its allowance, and after a refusal for lack of room.</summary>
     public async ValueTask<bool> WriteAsync(ICheckpoint checkpoint, long bytes, Func<ValueTask> write, CancellationToken cancel)
     {
-        if (Interlocked.Add(ref _left, -bytes) <= 0)
-            Interlocked.Exchange(ref _left, maxBytes / Share);
-        else if (await TryAsync(write).ConfigureAwait(false))
-            return true;
-
-        var written = BlockingCalls.RunOn(_turn, async () =>
+        var footprint = CacheSize.FootprintOfEntry(bytes);
+        for (var isAdmitted = false; !isAdmitted;)
         {
-            for (var round = 1; ; round++)
-            {
-                await MakeAsync(checkpoint, cancel).ConfigureAwait(false);
-                if (await TryAsync(write, isLast: round == RoundsMax).ConfigureAwait(false))
-                    return true;
-            }
-        });
+            (var look, isAdmitted) = Admit(checkpoint, footprint);
+            await BlockingCalls.Wait(look).WaitAsync(cancel).ConfigureAwait(false);
+        }
+
+        if (await TryAsync(write).ConfigureAwait(false) is null)
+            return true;
+        var written = BlockingCalls.RunOn(_turn, () => RetryAsync(checkpoint, footprint, write, cancel));
         return await BlockingCalls.Wait(written).WaitAsync(cancel).ConfigureAwait(false);
     }
 
-    /// <returns>False: the cache is full.</returns>
-    private static async ValueTask<bool> TryAsync(Func<ValueTask> write, bool isLast = false)
+    /// <returns>The refusal, if an eviction may end it.</returns>
+    private static async ValueTask<CheckpointException?> TryAsync(Func<ValueTask> write)
     {
         try
         {
             await write().ConfigureAwait(false);
-            return true;
+            return null;
         }
-        catch (CheckpointException e) when (e.Status == AisStatus.NoSpace && !isLast)
+        catch (CheckpointException refusal) when (refusal.Status is AisStatus.NoSpace or AisStatus.NoResources)
         {
-            return false;
+            return refusal;
         }
     }
 
-    /// <summary>Drops entries, if there are too many or they are too large.</summary>
-    private async ValueTask MakeAsync(ICheckpoint checkpoint, CancellationToken cancel)
+    /// <summary>Writers share a look, so that they do not time out one after the other while no host serves.</summary>
+    /// <returns>What the write has to wait for, and whether it may be sent after that.</returns>
+    private (Task Look, bool IsAdmitted) Admit(ICheckpoint checkpoint, long footprint)
     {
-        var status = await checkpoint.GetStatusAsync(cancel).ConfigureAwait(false);
-        var entriesMax = status.Attributes.MaxSections; // Another server may have raised it since the open.
-        var entries = status.SectionCount >= entriesMax ? status.SectionCount - (entriesMax - Math.Max(1, entriesMax / Share)) : 0;
-        var bytes = status.UsedBytes >= maxBytes ? status.UsedBytes - (maxBytes - (maxBytes / Share)) : 0;
-        if (entries <= 0 && bytes <= 0)
-            return;
-        uses.Flush();
-        log.Dropped(checkpoint.Name, status.SectionCount, status.UsedBytes, await DropAsync(checkpoint, entries, bytes, cancel).ConfigureAwait(false));
-    }
-
-    /// <returns>How many there were to drop.</returns>
-    private static async ValueTask<int> DropAsync(ICheckpoint checkpoint, long entries, long bytes, CancellationToken cancel)
-    {
-        List<SectionInfo> all = [];
-        await foreach (var section in checkpoint.SectionsAsync(cancel: cancel).ConfigureAwait(false))
-            all.Add(section);
-        List<SectionId> dropped = [];
-        foreach (var section in all.OrderBy(section => section.LastUpdate))
+        lock (_gate)
         {
-            if (entries <= 0 && bytes <= 0)
-                break;
-            dropped.Add(section.Id);
-            entries--;
-            bytes -= section.Size;
-        }
+            if (_left >= footprint)
+            {
+                _left -= footprint;
+                return (Task.CompletedTask, true);
+            }
 
-        foreach (var batch in dropped.Chunk(DeletionsAtATime))
-            await DeleteAsync(checkpoint, batch, cancel).ConfigureAwait(false);
-        return dropped.Count;
+            if (!_look.IsCompleted)
+                return (_look, false);
+            _look = BlockingCalls.RunOn(_turn, () => LookAsync(checkpoint, footprint));
+            return (_look, true);
+        }
     }
 
-    private static async ValueTask DeleteAsync(ICheckpoint checkpoint, SectionId[] batch, CancellationToken cancel)
+    private async ValueTask<bool> LookAsync(ICheckpoint checkpoint, long footprint)
     {
-        var transaction = new CheckpointTransaction();
-        foreach (var id in batch)
-            transaction.Delete(id);
-        await checkpoint.CommitAsync(transaction, cancel).ConfigureAwait(false);
+        var allowance = await eviction.KeepLimitsAsync(checkpoint, footprint).ConfigureAwait(false);
+        lock (_gate)
+            _left = allowance;
+        return true;
+    }
+
+    private async ValueTask<bool> RetryAsync(ICheckpoint checkpoint, long footprint, Func<ValueTask> write, CancellationToken cancel)
+    {
+        var (rounds, pauses) = (0, 0);
+        while (await TryAsync(write).ConfigureAwait(false) is { } refusal)
+        {
+            if (refusal.Status == AisStatus.NoSpace && rounds++ < RoundsMax)
+                await LookAsync(checkpoint, footprint).ConfigureAwait(false);
+            else if (refusal.Status == AisStatus.NoResources && await MayPassAsync().ConfigureAwait(false))
+                await shared.PauseAsync(cancel).ConfigureAwait(false);
+            else
+                throw refusal;
+        }
+
+        return true;
+
+        // One write evicts only once for the hosts' memory.
+        async ValueTask<bool> MayPassAsync() =>
+            pauses++ == 0 ? await eviction.TryFreeHostsAsync(checkpoint, footprint).ConfigureAwait(false) : pauses <= PausesMax;
     }
 }

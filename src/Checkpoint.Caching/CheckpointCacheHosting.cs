@@ -75,6 +75,7 @@ public static class CheckpointCacheHosting
             MaxSections = options.MaxEntries,
             MaxSectionSize = EntryHead.Bytes + options.MaxEntrySize,
             MaxSectionIdSize = CacheKey.SectionMaxBytes,
+            CheckpointSize = options.SharesMemory ? CacheCensus.Mark : 0,
         };
         return Share(services, options.Name, attributes);
     }
@@ -83,8 +84,11 @@ public static class CheckpointCacheHosting
     {
         var log = LogOf(services);
         var shared = services.GetRequiredService<SharedCheckpoint>();
-        var uses = new AccessRecorder(shared, options, log);
-        return new(new CacheEntries(shared, new CacheRoom(options.MaxBytes, uses, log), uses, options.MaxEntrySize, ClockOf(services), log));
+        var client = services.GetRequiredService<ICheckpointClient>();
+        var census = new CacheCensus(client, log);
+        var uses = new AccessRecorder(shared, options, census, log);
+        var room = new CacheRoom(shared, new CacheEviction(client, options, census, uses, log));
+        return new(new CacheEntries(shared, room, uses, options.MaxEntrySize, ClockOf(services), log));
     }
 
     private static SharedCheckpoint Share(IServiceProvider services, string name, CheckpointAttributes attributes) => new(

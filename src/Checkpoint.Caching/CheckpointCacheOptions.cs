@@ -15,15 +15,15 @@ public sealed class CheckpointCacheOptions
     public string Name { get; set; } = "safCkpt=cache";
 
     /// <summary>Entries at most.</summary>
-    /// <value>16 to 10,000,000, by default 100,000.</value>
-    public int MaxEntries { get; set; } = 100_000;
+    /// <value>At least 16; by default <see cref="int.MaxValue"/>, which is no limit.</value>
+    public int MaxEntries { get; set; } = int.MaxValue;
 
     /// <summary>
     /// Values of all entries together, and 28 bytes for each. A server looks after each sixteenth of it that it has written, so a cache may be larger by as much for each.
-    /// Every host holds all of it in memory: stay well below the hosts' <c>checkpoint.replication.memory-max</c>.
+    /// Without this limit, caches together take at most half of the hosts' <c>checkpoint.replication.memory-max</c>.
     /// </summary>
-    /// <value>Bytes; at least 1 MiB, by default 256 MiB.</value>
-    public long MaxBytes { get; set; } = 256L << 20;
+    /// <value>Bytes; at least 1 MiB. The default, <see cref="long.MaxValue"/>, shares that half.</value>
+    public long MaxBytes { get; set; } = long.MaxValue;
 
     /// <summary>Value of one entry. A larger one is refused with an <see cref="ArgumentException"/>: it would be a fault that nobody sees.</summary>
     /// <value>Bytes; 1 KiB to 64 MiB, by default 4 MiB.</value>
@@ -40,13 +40,15 @@ public sealed class CheckpointCacheOptions
     /// <summary>Null unless the application has set <see cref="Retention"/>.</summary>
     internal TimeSpan? NamedRetention { get; private set; }
 
+    internal bool SharesMemory => MaxBytes == long.MaxValue;
+
     /// <summary>Each begins with the property's name.</summary>
     internal IEnumerable<string> Faults()
     {
         if (string.IsNullOrEmpty(Name) || Encoding.UTF8.GetByteCount(Name) > CheckpointName.LengthMaxBytes)
             yield return $"{nameof(Name)} = '{Name}', must have 1 to {CheckpointName.LengthMaxBytes} bytes";
-        if (MaxEntries is < 16 or > 10_000_000)
-            yield return $"{nameof(MaxEntries)} = {MaxEntries}, must be 16 to 10,000,000";
+        if (MaxEntries < 16)
+            yield return $"{nameof(MaxEntries)} = {MaxEntries}, must be at least 16";
         if (MaxBytes < 1 << 20)
             yield return $"{nameof(MaxBytes)} = {MaxBytes}, must be at least {1 << 20}";
         if (MaxEntrySize is < 1 << 10 or > 64 << 20)

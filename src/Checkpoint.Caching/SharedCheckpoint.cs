@@ -44,7 +44,8 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
     }
 
     /// <summary>An asynchronous caller goes on on the thread pool in any case.</summary>
-    private Task PauseAsync(CancellationToken cancel) => BlockingCalls.Wait(Task.Delay(Pause, BlockingCalls.AreOn ? ClientClock.For(clock) : clock, cancel));
+    public Task PauseAsync(CancellationToken cancel) =>
+        BlockingCalls.Wait(Task.Delay(Pause, BlockingCalls.AreOn ? ClientClock.For(clock) : clock, cancel));
 
     /// <summary>The handle is gone with the checkpoint, unless the client itself has ended.</summary>
     private bool MayPass(CheckpointException e) => e.Status.IsOutage() || (e.Status == AisStatus.BadHandle && !IsClosed);

@@ -1,0 +1,73 @@
+using Checkpoint.Client;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Caching;
+
+/// <summary>Asks a host for its memory, and for the caches that share half of it.</summary>
+internal sealed class CacheCensus(ICheckpointClient client, CacheLog log)
+{
+    /// <summary>
+    /// A cache that shares the half declares this as its <see cref="CheckpointAttributes.CheckpointSize"/>. No host enforces that
+    /// attribute, an existing cache can raise it, and exports and mirrors keep it. The smallest limits of a cache allow the value.
+    /// </summary>
+    public const long Mark = 12_613;
+
+    /// <summary>A checkpoint below this part of the memory is not examined, which limits the calls in a cluster with very many.</summary>
+    private const int NegligibleDivisor = 2048;
+
+    /// <summary>Writers wait for the answer, which may need the journal.</summary>
+    private static readonly TimeSpan ShowTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether a checkpoint has the mark, for those where that cannot change.</summary>
+    private readonly Dictionary<IncarnationId, bool> _isMarked = [];
+
+    /// <returns>Null if the service does not tell.</returns>
+    public async ValueTask<HostMemory?> ReadMemoryAsync()
+    {
+        if (client is not CheckpointClient { IsFake: false } own)
+            return null;
+        var status = await own.Calls.CallAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), default)
+            .ConfigureAwait(false);
+        return new(status.BytesMax, status.BytesUsed, Math.Max(1, status.Nodes.Count(node => node.InView)));
+    }
+
+    /// <summary>For one caller at a time.</summary>
+    public async ValueTask<List<CacheSize>> ListOthersAsync(ICheckpoint cache, HostMemory memory)
+    {
+        if (client is not CheckpointClient own)
+            return [];
+        var all = await own.ListAsync().ConfigureAwait(false);
+        foreach (var gone in _isMarked.Keys.Except(all.Select(other => other.Incarnation)).ToList())
+            _isMarked.Remove(gone);
+        List<CacheSize> caches = [];
+        var mayAsk = true;
+        foreach (var other in all.Where(other => !other.IsUnlinked && other.Incarnation != cache.Incarnation))
+        {
+            var size = new CacheSize(other.Name, other.SectionCount, other.UsedBytes);
+            if (mayAsk && size.Footprint >= memory.MaxBytes / NegligibleDivisor && !_isMarked.ContainsKey(other.Incarnation))
+                mayAsk = await TryExamineAsync(own, other.Name).ConfigureAwait(false);
+            if (_isMarked.GetValueOrDefault(other.Incarnation))
+                caches.Add(size);
+        }
+
+        return caches;
+    }
+
+    /// <returns>False if the hosts cannot answer at present. The next look asks again.</returns>
+    private async ValueTask<bool> TryExamineAsync(CheckpointClient own, CheckpointName name)
+    {
+        var question = own.Calls.Make(new SessionProtocol.ShowCheckpoint(name), ShowTimeout, expected: AisStatus.NotExist);
+        var answer = await own.Calls.RunAsync(question, default).ConfigureAwait(false);
+        if (answer.Body is not SessionProtocol.CheckpointDetail detail)
+        {
+            log.NotExamined(name, answer.Reason);
+            return !answer.Status.IsOutage();
+        }
+
+        // A cache of 0.9 gets the mark when a newer server starts.
+        var attributes = detail.Attributes;
+        if (attributes is not { MaxSectionIdSize: CacheKey.SectionMaxBytes, CheckpointSize: 0 })
+            _isMarked[detail.Incarnation] = attributes is { MaxSectionIdSize: CacheKey.SectionMaxBytes, CheckpointSize: Mark };
+        return true;
+    }
+}
