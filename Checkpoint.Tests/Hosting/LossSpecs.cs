@@ -73,6 +73,32 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
             Assert.Equal(["two"], (await LastLossAsync(host)).GetProperty("names").EnumerateArray().Select(name => name.GetString()));
     }
 
+    [Fact(DisplayName = "After a loss a dated backup is written and fails, until the operator accepts that one loss")]
+    public async Task Dated_backup()
+    {
+        await using (var host = await StartAsync(0))
+            await PutAsync(host, "one");
+        string[] accept;
+        await using (var host = await StartAsync(0))
+        {
+            await PutAsync(host, "two");
+            var monday = await ExportAsync(host, "monday");
+            Assert.Equal(1, monday.ExitCode);
+            Assert.Contains("the hosts have lost 1 checkpoint (one)", monday.Error, StringComparison.Ordinal);
+            Assert.Contains("two", (await CliRun.OfAsync("import", Path.Combine(_directory, "monday"), "--list")).Out);
+            accept = [.. monday.Error.Split(' ').SkipWhile(word => word != "--accept-loss").Take(2)];
+            Assert.Contains(accept[1], (await RunAsync(host, "status")).Out, StringComparison.Ordinal);
+            Assert.Equal(0, (await ExportAsync(host, "tuesday", accept)).ExitCode);
+            Assert.Equal(0, (await ExportAsync(host, "unconcerned", "two")).ExitCode);
+        }
+
+        await using (var host = await StartAsync(0))
+            Assert.Equal(1, (await ExportAsync(host, "wednesday", accept)).ExitCode);
+
+        Task<CliRun> ExportAsync(CheckpointHost host, string file, params string[] more) =>
+            CliRun.OfAsync(["export", Path.Combine(_directory, file), .. more, "--timeout", "30s", "--socket", host.SocketPath]);
+    }
+
     [Fact(DisplayName = "A restart beside a host that stays is no loss and no warning; when all hosts stop at once, one warns, and all report the loss afterwards")]
     public async Task Two_hosts()
     {

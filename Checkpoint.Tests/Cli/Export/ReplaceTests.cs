@@ -70,9 +70,13 @@ public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
         {
             await using var restarted = await CheckpointHost.StartAsync(
                 new() { DataDirectory = Path.Combine(Folder, "host"), Hocon = Processes.HostCluster.InMemory });
-            string[][] commands = [["put", "safCkpt=state", "slot", "--text", state], ["export", path, "--replace"], ["export", path, "--replace"]];
-            foreach (var command in commands)
-                Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync([.. command, "--timeout", "30s", "--socket", restarted.SocketPath])).ExitCode);
+            string[] options = ["--timeout", "30s", "--socket", restarted.SocketPath];
+            Assert.Equal(ExitCode.Ok, (await CliRun.OfAsync(["put", "safCkpt=state", "slot", "--text", state, .. options])).ExitCode);
+            for (var night = 0; night < 2; night++)
+            {
+                var run = await CliRun.OfAsync(["export", path, "--replace", .. options]);
+                Assert.Equal(state == "valuable" ? ExitCode.Ok : ExitCode.Refused, run.ExitCode);
+            }
         }
 
         Assert.Contains("valuable", File.ReadAllText(Assert.Single(Directory.GetFiles(Folder, "nightly.before-*"))), StringComparison.Ordinal);

@@ -25,7 +25,7 @@ internal static class UnusedOptions
         new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
         new("export", "--force", Without: "--replace"),
         new("export", "--host-program", Without: "--store"),
-        new("export", Host, With: "--store"),
+        new("export", $"{Host} --accept-loss", With: "--store"),
         new("import", "--backup", Without: "--replace"),
         new("bench", "--rounds --row", Without: "--peers"),
         new("bench", $"--quick --c --contact --hostname {Host}", With: "--peers"),

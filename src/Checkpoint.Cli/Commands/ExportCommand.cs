@@ -2,6 +2,7 @@ using System.CommandLine;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
 using Checkpoint.Cli.Hosts;
+using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
 namespace Checkpoint.Cli.Commands;
@@ -21,14 +22,23 @@ public static class ExportCommand
         var force = new Option<bool>("--force") { Description = "With --replace: replace it even then" };
         var skip = new Option<bool>("--skip-unreadable") { Description = "Skip corrupted sections and unreadable checkpoints instead of failing" };
         var store = new Option<string?>("--store") { Description = "Read the store of a stopped host in this directory, and ask no host", HelpName = "DIRECTORY" };
+        var accept = new Option<string?>("--accept-loss")
+        {
+            Description = "Succeed although the hosts have lost checkpoints, if 'checkpoint status' gives this time for that loss",
+            HelpName = "TIME",
+        };
         var program = HostProgram.Option();
-        var command = new Command("export", "Back up checkpoints to a file while programs keep using them") { file, names, replace, force, skip, store, program };
+        var command = new Command("export", "Back up checkpoints to a file while programs keep using them")
+        {
+            file, names, replace, force, skip, accept, store, program,
+        };
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
             tree.IsInterruptedByHangup = true;
             var patterns = new NamePatterns(parsed.GetValue(names) ?? []);
             return new Run(invocation, parsed.GetRequiredValue(file), patterns, parsed.GetValue(replace), parsed.GetValue(force), parsed.GetValue(skip))
             {
+                AcceptedLoss = parsed.GetValue(accept),
                 Store = parsed.GetValue(store) is { } directory ? (directory, parsed.GetValue(program) ?? HostProgram.Find(invocation.Terminal)) : null,
             }.ExportAsync(cancel);
         });
@@ -45,7 +55,10 @@ public static class ExportCommand
         /// <summary>Null: a running host is asked.</summary>
         public (string Directory, string Program)? Store { get; init; }
 
-        public async Task ExportAsync(CancellationToken cancel)
+        /// <summary>The time of one loss, so that an option that stays in a timer hides no later one.</summary>
+        public string? AcceptedLoss { get; init; }
+
+        public async Task<int> ExportAsync(CancellationToken cancel)
         {
             bool isStandardOutput;
             try
@@ -67,8 +80,14 @@ public static class ExportCommand
                 throw new CliFailure(ExitCode.LocalFile, $"{path} cannot be written: {fault.Message}");
             }
 
+            _report.OpenLoss = _report.LastLoss is { } loss && IsOpen(loss) ? loss : null;
             _report.Write(invocation, toError: isStandardOutput);
+            return _report.OpenLoss is null ? ExitCode.Ok : ExitCode.Refused;
         }
+
+        /// <summary>The hosts name only some checkpoints of a large loss, so any of the others may have been asked for.</summary>
+        private bool IsOpen(SessionProtocol.Loss loss) =>
+            DurationText.OfTime(loss.FoundAt) != AcceptedLoss && (loss.Count > loss.Names.Count || loss.Names.Any(patterns.Match));
 
         private void Protect(string old, string successor)
         {
@@ -129,7 +148,7 @@ public static class ExportCommand
 
             _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
-            if (replaces && !forces)
+            if (!forces)
                 _report.LastLoss = (await link.AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel)).Last;
         }
 

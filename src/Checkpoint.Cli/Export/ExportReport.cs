@@ -16,10 +16,19 @@ internal sealed class ExportReport(string path)
     /// <summary>The last loss that the host knows.</summary>
     public SessionProtocol.Loss? LastLoss { get; set; }
 
+    /// <summary>That loss, if it may concern this export and the operator has not accepted it.</summary>
+    public SessionProtocol.Loss? OpenLoss { get; set; }
+
     /// <summary>All names that the hosts have, including those that were not requested or could not be read.</summary>
     public HashSet<CheckpointName> Existing { get; } = [];
 
     private int Ephemeral => Leaders + Checkpoints.Sum(checkpoint => checkpoint.Ephemeral);
+
+    private (string What, string Next)? LossText => OpenLoss is not { } loss
+        ? null
+        : ($"{path} is written, but the hosts have lost {CheckpointsText.Of(loss.Count, loss.Names)}",
+            "keep the earlier backups, and restore what you need with 'checkpoint import'. "
+            + $"Then add --accept-loss {DurationText.OfTime(loss.FoundAt)} to this command; a later loss fails it again");
 
     /// <param name="toError">Standard output carries the export itself.</param>
     public void Write(Invocation invocation, bool toError)
@@ -39,6 +48,8 @@ internal sealed class ExportReport(string path)
                 terminal.Error.WriteLine($"checkpoint: note: {note}");
             var (sections, bytes) = (Checkpoints.Sum(checkpoint => checkpoint.Sections), Checkpoints.Sum(checkpoint => checkpoint.Bytes));
             (toError ? terminal.Error : terminal.Out).WriteLine($"{path}: {Checkpoints.Count} checkpoints with {sections} sections, {SizeText.Of(bytes)}");
+            if (LossText is { } loss)
+                terminal.Error.WriteLine($"checkpoint: {loss.What}\n  next: {loss.Next}");
         }
     }
 
@@ -56,7 +67,7 @@ internal sealed class ExportReport(string path)
     {
         var rows = Checkpoints.Select(checkpoint =>
             new ExportedCheckpointJson($"{checkpoint.Name}", checkpoint.Sections, checkpoint.Bytes, OneMoment: true, checkpoint.Corrupted));
-        return new(path, rows, Ephemeral, AllNotes());
+        return new(path, rows, Ephemeral, LossText is { } loss ? AllNotes().Append($"{loss.What}; {loss.Next}") : AllNotes());
     }
 }
 
