@@ -1,4 +1,6 @@
+using System.Globalization;
 using System.Text.Json;
+using Checkpoint.Tests.Caching;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Cli.Export;
 using Checkpoint.Trials.Redis;
@@ -101,15 +103,101 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
     }
 
-    [Fact(DisplayName = "migrate --overwrite says how many keys only the checkpoint has")]
+    [Fact(DisplayName = "migrate --overwrite fails if it leaves a key that Redis has deleted, unless that is allowed")]
     public async Task Other_keys()
     {
         await MigrateAsync();
         _redis.Keys.Remove("a");
 
         var run = await MigrateAsync("--overwrite");
+        var allowed = await MigrateAsync("--overwrite", "--allow-other-keys");
 
-        Assert.Equal((0, "checkpoint: note: copy also has 1 keys that Redis does not have\n"), (run.ExitCode, run.Error));
+        Assert.Equal((1, 0), (run.ExitCode, allowed.ExitCode));
+        Assert.StartsWith("checkpoint: copy also has 1 keys that Redis does not have, such as a\n  next: ", run.Error);
+        Assert.StartsWith("checkpoint: note: copy also has 1 keys", allowed.Error);
+    }
+
+    [Fact(DisplayName = "migrate fails for an empty source in both directions, unless that is allowed")]
+    public async Task Empty()
+    {
+        _redis.Keys.Clear();
+        _redis.Script = command => command == "DBSIZE" ? ":0\r\n" : null;
+
+        var run = await MigrateAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("database 0 of Redis has no keys", run.Error);
+        Assert.DoesNotContain("copy", (await host.OkAsync("list")).Out);
+        Assert.Equal(0, (await MigrateAsync("--allow-empty")).ExitCode);
+        Assert.Equal(1, (await MigrateAsync("--to-redis")).ExitCode);
+        Assert.Equal(0, (await MigrateAsync("--to-redis", "--allow-empty")).ExitCode);
+    }
+
+    [Theory(DisplayName = "migrate copies nothing from a replica that is cut off, or may be, unless that is allowed")]
+    [InlineData("master_link_status:down\r\nmaster_link_down_since_seconds:7", "lost its master 7 s ago")]
+    [InlineData("master_link_status:up\r\nmaster_last_io_seconds_ago:40", "nothing from its master for 40 s")]
+    [InlineData(null, "a replica that refuses INFO")]
+    public async Task Stale_replica(string? info, string reason)
+    {
+        BeReplica(() => info);
+
+        var run = await MigrateAsync();
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains(reason, run.Error);
+        Assert.DoesNotContain("copy", (await host.OkAsync("list")).Out);
+        var allowed = await MigrateAsync("--allow-stale-replica");
+        Assert.Equal(0, allowed.ExitCode);
+        Assert.Contains(reason, allowed.Error);
+    }
+
+    [Theory(DisplayName = "migrate waits until a replica has data from its master, and fails if the link is down after the copy")]
+    [InlineData("up", 0)]
+    [InlineData("down", 1)]
+    public async Task Following_replica(string linkAtEnd, int exitCode)
+    {
+        var (asked, askedBeforeCopy) = (0, 0);
+        AfterCopy(() => askedBeforeCopy = askedBeforeCopy > 0 ? askedBeforeCopy : asked);
+        BeReplica(() => $"master_link_status:{(askedBeforeCopy > 0 ? linkAtEnd : "up")}\r\nslave_repl_offset:{(++asked < 4 ? 100 : 114)}");
+
+        var run = await MigrateAsync();
+
+        Assert.Equal((exitCode, 4), (run.ExitCode, askedBeforeCopy));
+    }
+
+    [Theory(DisplayName = "migrate keeps the time that a key has left in both directions, although its own clock is wrong")]
+    [InlineData(-10)]
+    [InlineData(10)]
+    public async Task Skew(int minutes)
+    {
+        _redis.Keys.Clear();
+        _redis.Keys["a"] = ["1"];
+        var end = DateTimeOffset.UtcNow.AddMinutes(30);
+        long endInRedis = 0;
+        _redis.Script = command =>
+        {
+            var now = DateTimeOffset.UtcNow;
+            if (command.Split(' ') is ["PEXPIREAT", _, var time])
+                endInRedis = long.Parse(time, CultureInfo.InvariantCulture);
+            return command.Split(' ')[0] switch
+            {
+                "PTTL" => $":{(long)(end - now).TotalMilliseconds}\r\n",
+                "TIME" => RespClient.Encode($"{now.ToUnixTimeSeconds()}", $"{now.Millisecond * 1000}"),
+                "SET" or "PEXPIREAT" => "+OK\r\n",
+                _ => null,
+            };
+        };
+        var clock = new CacheServer.ClockAhead { Ahead = TimeSpan.FromMinutes(minutes) };
+        string[] migrate = ["migrate", _redis.Url, "copy", "--overwrite", "--timeout", "30s", "--socket", host.Socket];
+
+        var there = await CliRun.OfAsync(clock, migrate);
+        var back = await CliRun.OfAsync(clock, [.. migrate, "--to-redis"]);
+
+        await using var client = await host.ConnectAsCProgramAsync();
+        await using var copy = await client.OpenAsync("copy");
+        Assert.Equal(end, (await copy.ReadSectionAsync("a")).Expiration!.Value, TimeSpan.FromSeconds(5));
+        Assert.Equal(end, DateTimeOffset.FromUnixTimeMilliseconds(endInRedis), TimeSpan.FromSeconds(5));
+        Assert.Equal((0, 0), (there.ExitCode, back.ExitCode));
     }
 
     [Theory(DisplayName = "migrate leaves out and names a hash whose fields expire, or may do so")]
@@ -208,6 +296,18 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
         Assert.Contains(advice, (await host.RunAsync(["migrate", .. arguments.Split(' '), "copy"])).Error);
 
     private Task<CliRun> MigrateAsync(params string[] options) => host.RunAsync(["migrate", _redis.Url, "copy", .. options]);
+
+    /// <param name="info">Gives lines of INFO, or null to refuse it.</param>
+    private void BeReplica(Func<string?> info)
+    {
+        var script = _redis.Script;
+        _redis.Script = command => command switch
+        {
+            "HELLO 2" => RespClient.Encode("role", "replica"),
+            "INFO" => info() is { } lines ? FakeRedisSource.Bulk($"uptime_in_seconds:100\r\n{lines}") : "-NOPERM no info\r\n",
+            _ => script(command),
+        };
+    }
 
     /// <summary>The expiration of the last key is the last thing that the copy asks for.</summary>
     private void AfterCopy(Action change) => _redis.Script = command =>

@@ -19,13 +19,16 @@ public static class MigrateCommand
         var overwrite = Switch("--overwrite", "Copy into a target that has keys, and overwrite those of the same names");
         var check = Switch("--check", "Copy nothing, and name the keys and commands of Redis that Checkpoint lacks; needs no cluster");
         var ignore = Switch("--ignore-missing-commands", "Succeed although Redis has run commands that Checkpoint lacks");
+        var otherKeys = Switch("--allow-other-keys", "With --overwrite: succeed although the target keeps keys that the source lacks");
+        var empty = Switch("--allow-empty", "Succeed although the source has no keys");
+        var stale = Switch("--allow-stale-replica", "Read a replica that does not hear from its master, and so may lack writes");
         var back = Switch("--to-redis", "Copy the other way, from the checkpoint to Redis or Valkey");
         var certificate = FileOption("--redis-certificate", "The client certificate for a Redis with TLS");
         var key = FileOption("--redis-key", "Its private key [default: in the certificate's file]");
         var authority = FileOption("--redis-authority", "The authority of Redis's own certificate [default: those of this machine]");
         var command = new Command("migrate", "Copy keys from or to a running Redis, with their types and expirations")
         {
-            url, name, overwrite, check, ignore, back, certificate, key, authority,
+            url, name, overwrite, check, ignore, otherKeys, empty, stale, back, certificate, key, authority,
         };
         tree.SetAction(command, (invocation, parsed, cancel) =>
         {
@@ -36,6 +39,9 @@ public static class MigrateCommand
                 IsCheck = parsed.GetValue(check),
                 IsToRedis = parsed.GetValue(back),
                 IgnoresMissingCommands = parsed.GetValue(ignore),
+                AllowsOtherKeys = parsed.GetValue(otherKeys),
+                AllowsEmpty = parsed.GetValue(empty),
+                AllowsStaleReplica = parsed.GetValue(stale),
             };
             var run = new MigrationRun(invocation, address, tls.For(address), report);
             return RunAsync(invocation, run, parsed.GetValue(name), parsed.GetValue(overwrite), cancel);
@@ -57,7 +63,7 @@ public static class MigrateCommand
         if (name is not null)
             await run.CopyAsync(name, overwrites, cancel);
         else if (report.IsCheck)
-            run.Check(cancel);
+            await run.CheckAsync(cancel);
         else
             throw new CliFailure(ExitCode.Usage, "NAME is missing", "name the checkpoint, or add --check");
         if (invocation.Json)

@@ -19,12 +19,13 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
 
     private TimeProvider Clock => invocation.Terminal.Clock;
 
-    public void Check(CancellationToken cancel)
+    public async Task CheckAsync(CancellationToken cancel)
     {
         try
         {
             using var redis = Connect(cancel);
             var source = new RedisSource(redis, address, NoLimits, Clock);
+            await RequireSourceAsync(source, cancel);
             report.MissingCommands = source.FindMissingCommands();
             using var progress = BeginProgress();
             foreach (var key in source.ReadAll())
@@ -43,12 +44,13 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
         await using var link = await (invocation with { Budget = invocation.Budget.ForEach() }).ConnectAsync(cancel);
         await link.RequireProtocolAsync(cancel);
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
+        var hostClock = await HostClock.ReadAsync(link, Clock, cancel);
         var failure = report.IsToRedis ? "Redis cannot be written" : "Redis cannot be read";
         ICheckpoint? checkpoint = null;
         try
         {
             using var redis = Connect(cancel);
-            var source = new RedisSource(redis, address, report.IsToRedis ? NoLimits : new(status.BytesMax), Clock);
+            var source = new RedisSource(redis, address, report.IsToRedis ? NoLimits : new(status.BytesMax), hostClock);
             if (report.IsToRedis && source.IsCheckpoint)
                 throw new CliFailure(
                     ExitCode.Usage,
@@ -57,11 +59,13 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
             if (report.IsToRedis && source.IsReplica)
                 throw new CliFailure(
                     ExitCode.Refused, "Redis is a replica, which would not keep the keys; nothing was copied", "name its master");
+            if (!report.IsToRedis)
+                await RequireSourceAsync(source, cancel);
             report.MissingCommands = report.IsToRedis ? [] : source.FindMissingCommands();
             checkpoint = report.IsToRedis
                 ? await OpenToReadAsync(link, name, overwrites ? 0 : source.CountKeys(), cancel)
                 : await OpenAsync(link, name, overwrites, report.Notes, cancel);
-            await CopyAndCompareAsync(redis, source, link, checkpoint, cancel);
+            await CopyAndCompareAsync(redis, source, link, checkpoint, hostClock, cancel);
         }
         catch (RedisSourceException failed) when (checkpoint is null)
         {
@@ -81,6 +85,17 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
         }
 
         await link.CloseAsync(checkpoint, cancel);
+    }
+
+    private async Task RequireSourceAsync(RedisSource source, CancellationToken cancel)
+    {
+        var doubt = report.AllowsStaleReplica ? source.WhyStale() : await source.AwaitMasterAsync(Clock, cancel);
+        if (doubt is not null && !report.AllowsStaleReplica)
+            throw new CliFailure(ExitCode.Refused, $"{doubt}; nothing was copied", MigrationReport.StaleAdvice);
+        if (doubt is not null)
+            report.Notes.Add(doubt);
+        if (!report.AllowsEmpty && !source.HasKeys())
+            throw new CliFailure(ExitCode.Refused, $"database {address.Database} of Redis has no keys", MigrationReport.EmptyAdvice);
     }
 
     private RedisConnection Connect(CancellationToken cancel)
@@ -110,21 +125,24 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
         progress.AddSection(bytes);
     }
 
-    private async Task CopyAndCompareAsync(RedisConnection redis, RedisSource source, HostLink link, ICheckpoint checkpoint, CancellationToken cancel)
+    private async Task CopyAndCompareAsync(
+        RedisConnection redis, RedisSource source, HostLink link, ICheckpoint checkpoint, HostClock hostClock, CancellationToken cancel)
     {
         var stored = new StoredKeys(link, checkpoint);
         using (var progress = BeginProgress())
         {
             if (report.IsToRedis)
-                await new RedisWriter(redis, source, report, progress, Clock).CopyAsync(stored, cancel);
+                await new RedisWriter(redis, source, report, progress, hostClock).CopyAsync(stored, cancel);
             else
                 await new KeyCopier(link, checkpoint, report, progress).CopyAsync(source, cancel);
         }
 
         using (var progress = BeginProgress())
-            await new KeyComparer(stored, source, report, Clock).CompareAsync(progress, cancel);
+            await new KeyComparer(stored, source, report, hostClock).CompareAsync(progress, cancel);
         if (report.IsToRedis && source.LacksAppendOnlyFile)
             report.Notes.Add("Redis has no append-only file, so a restart loses the copy until a snapshot is saved; BGSAVE saves one");
+        if (!report.IsToRedis && !report.AllowsStaleReplica)
+            report.StaleReplica = source.WhyStale();
         report.EvictedKeys = source.CountEvictedKeys();
         report.OtherDatabases = source.OtherDatabases;
         report.Notes.AddRange(source.Notes);
@@ -152,7 +170,7 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
             throw CliFailure.Refused(
                 AisStatus.Exist,
                 $"{name} has {existing.NumSections} keys; nothing was copied",
-                "name a new checkpoint, or add --overwrite. That keeps the keys that Redis has deleted since an earlier copy");
+                "name a new checkpoint. To repeat an interrupted copy, add --overwrite");
         var attributes = existing?.Attributes ?? RedisKeys.Attributes;
         if (RedisKeys.WarningFor(name, attributes with { RetentionDuration = existing?.RetentionDuration ?? AisTime.End }) is { } warning)
             notes.Add(warning);

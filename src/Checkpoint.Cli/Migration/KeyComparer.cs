@@ -39,7 +39,7 @@ internal sealed class KeyComparer(StoredKeys stored, RedisSource source, Migrati
             if (report.NotCopied.ContainsKey(key.Text))
                 continue;
             if (isForeign)
-                CountForeign(key);
+                CountOther(key.Text);
             else if (key.Change is null)
                 report.Differences[key.Text] = key.Problem!;
             else
@@ -47,11 +47,11 @@ internal sealed class KeyComparer(StoredKeys stored, RedisSource source, Migrati
         }
     }
 
-    private void CountForeign(SourceKey key)
+    private void CountOther(string key)
     {
         report.OtherKeys++;
         if (report.SomeOtherKeys.Count < ExamplesMax)
-            report.SomeOtherKeys.Add(key.Text);
+            report.SomeOtherKeys.Add(key);
     }
 
     private async Task CompareAsync(List<SourceKey> batch, CancellationToken cancel)
@@ -83,7 +83,7 @@ internal sealed class KeyComparer(StoredKeys stored, RedisSource source, Migrati
                 if (report.Copied.Contains(id))
                     report.Differences[$"{id}"] = "Redis no longer has it";
                 else if (!report.IsToRedis)
-                    report.OtherKeys++;
+                    CountOther($"{id}");
                 else if (!report.NotCopied.ContainsKey($"{id}"))
                     report.Differences[$"{id}"] = "it was created during the copy";
             }

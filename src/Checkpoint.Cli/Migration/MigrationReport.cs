@@ -6,12 +6,24 @@ namespace Checkpoint.Cli.Migration;
 /// <summary>What a migration has done and found.</summary>
 internal sealed class MigrationReport(CheckpointName? name)
 {
+    public const string StaleAdvice = "name its master. If that is lost and this is the last copy, add --allow-stale-replica";
+    public const string EmptyAdvice = "check the address and the database's number. If the source is empty on purpose, add --allow-empty";
+
     public bool IsToRedis { get; init; }
 
     /// <summary>Nothing is copied, and the report says what would be.</summary>
     public bool IsCheck { get; init; }
 
     public bool IgnoresMissingCommands { get; init; }
+
+    public bool AllowsOtherKeys { get; init; }
+
+    public bool AllowsEmpty { get; init; }
+
+    public bool AllowsStaleReplica { get; init; }
+
+    /// <summary>Set if the source is a replica that has lost its master during the copy.</summary>
+    public string? StaleReplica { get; set; }
 
     /// <inheritdoc cref="RedisSource.FindMissingCommands"/>
     public List<(string Name, long Calls)>? MissingCommands { get; set; } = [];
@@ -29,7 +41,7 @@ internal sealed class MigrationReport(CheckpointName? name)
     /// <summary>How many keys of the target neither are in the source nor were copied.</summary>
     public long OtherKeys { get; set; }
 
-    /// <summary>The first few of <see cref="OtherKeys"/> in a Redis that is the target.</summary>
+    /// <summary>The first few of <see cref="OtherKeys"/>.</summary>
     public List<string> SomeOtherKeys { get; } = [];
 
     /// <inheritdoc cref="RedisSource.CountEvictedKeys"/>
@@ -41,16 +53,29 @@ internal sealed class MigrationReport(CheckpointName? name)
     public List<string> Notes { get; } = [];
 
     /// <summary>Every key of the source is in the target. A key that was evicted before the copy reached it is on neither side.</summary>
-    public bool IsComplete => NotCopied.Count == 0 && Differences.Count == 0 && EvictedKeys is not > 0 && OldKeys is null;
+    public bool IsComplete => NotCopied.Count == 0 && Differences.Count == 0 && EvictedKeys is not > 0 && !Objections.Any();
 
     /// <summary>A check that cannot see the commands has not shown that the application fits.</summary>
     public bool HasAllCommands => IgnoresMissingCommands || MissingCommands is [] || (MissingCommands is null && !IsCheck);
 
-    /// <summary>Null unless Redis is the target, and has keys that the checkpoint lacks.</summary>
-    private string? OldKeys => IsToRedis && OtherKeys > 0
-        ? $"Redis also has {OtherKeys} keys that {name} does not have, such as "
-            + string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted))
-        : null;
+    private string OtherKeysText =>
+        $"{(IsToRedis ? "Redis" : $"{name}")} also has {OtherKeys} keys that {(IsToRedis ? $"{name}" : "Redis")} does not have, such as "
+        + string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted));
+
+    /// <summary>Why the target may be wrong although each key was copied. An option permits each.</summary>
+    private IEnumerable<(string What, string Next)> Objections
+    {
+        get
+        {
+            if (OtherKeys > 0 && !AllowsOtherKeys)
+                yield return (OtherKeysText, "if they are the application's, they would bring back done jobs and ended sessions: copy into "
+                    + $"{(IsToRedis ? "an empty database" : "a new checkpoint")} instead. If they are to stay, add --allow-other-keys");
+            if (StaleReplica is not null)
+                yield return (StaleReplica, StaleAdvice);
+            if (Copied.Count + NotCopied.Count == 0 && !AllowsEmpty)
+                yield return ($"{(IsToRedis ? $"{name}" : "Redis")} has no keys", EmptyAdvice);
+        }
+    }
 
     private IEnumerable<string> AllNotes
     {
@@ -59,13 +84,13 @@ internal sealed class MigrationReport(CheckpointName? name)
             foreach (var note in Notes)
                 yield return note;
             if (OtherDatabases is null)
-                yield return "Redis refuses INFO, so it is unknown whether it is a stale replica, has other databases, or has evicted keys during the copy";
+                yield return "Redis refuses INFO, so it is unknown whether it has other databases, or has evicted keys during the copy";
             if (MissingCommands is null)
                 yield return "Redis refuses INFO commandstats, so it is unknown whether its clients use a command that Checkpoint lacks";
             foreach (var number in IsToRedis ? [] : OtherDatabases ?? [])
                 yield return $"Redis also has keys in database {number}, which needs a run and a checkpoint of its own";
-            if (OtherKeys > 0 && !IsToRedis)
-                yield return $"{name} also has {OtherKeys} keys that Redis does not have";
+            if (OtherKeys > 0 && AllowsOtherKeys)
+                yield return OtherKeysText;
         }
     }
 
@@ -81,9 +106,8 @@ internal sealed class MigrationReport(CheckpointName? name)
         if (EvictedKeys > 0)
             terminal.Error.WriteLine($"checkpoint: Redis has evicted {EvictedKeys} keys during the copy, so keys may be missing "
                 + (IsToRedis ? "in any of its databases" : "on both sides"));
-        if (OldKeys is not null)
-            terminal.Error.WriteLine($"checkpoint: {OldKeys}\n  next: if they are the application's, they would bring back done jobs and "
-                + "ended sessions: copy into an empty database instead");
+        foreach (var (what, next) in Objections)
+            terminal.Error.WriteLine($"checkpoint: {what}\n  next: {next}");
         WriteMissingCommands(terminal);
         foreach (var note in AllNotes)
             terminal.Error.WriteLine($"checkpoint: note: {note}");
@@ -103,7 +127,7 @@ internal sealed class MigrationReport(CheckpointName? name)
         Differences: ToJson(Differences),
         Evicted: EvictedKeys,
         OtherDatabases: OtherDatabases ?? [],
-        Notes: OldKeys is null ? AllNotes : AllNotes.Append(OldKeys),
+        Notes: AllNotes.Concat(Objections.Select(objection => objection.What)),
         MissingCommands: (MissingCommands ?? []).Select(command => command.Name));
 
     private static IEnumerable<KeyProblemJson> ToJson(OrderedDictionary<string, string> reasons) =>

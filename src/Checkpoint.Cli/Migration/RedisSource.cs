@@ -11,6 +11,11 @@ internal sealed class RedisSource
     /// <summary>What a connection and its replies may take in Redis, with room to spare.</summary>
     private const long HeadroomBytes = 1 << 20;
 
+    /// <summary>A master pings its replicas every 10 s by default. A replica reports a silent link as up for a minute.</summary>
+    private const int MasterSilenceMaxSeconds = 12;
+
+    private static readonly TimeSpan ReplicaPollInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly RedisConnection _redis;
     private readonly int _database;
     private readonly KeyReader _reader;
@@ -74,6 +79,41 @@ internal sealed class RedisSource
     /// <summary>Since this was opened, in all databases. Null if Redis does not tell.</summary>
     public long? CountEvictedKeys() => _infoAtStart is null ? null : NumberOf(ReadInfo(), "evicted_keys") - NumberOf(_infoAtStart, "evicted_keys");
 
+    public bool HasKeys()
+    {
+        var cursor = "0";
+        do
+        {
+            var page = _redis.Call("SCAN", cursor, "COUNT", KeysPerScan);
+            cursor = page.Cursor;
+            if (page.Items[1].Items.Count > 0)
+                return true;
+        }
+        while (cursor != "0");
+        return false;
+    }
+
+    /// <returns>Why this server may lack writes of its master; null for a master, and for a replica that seems to follow.</returns>
+    public string? WhyStale() => IsReplica ? WhyStale(ReadInfo()) : null;
+
+    /// <summary>As <see cref="WhyStale()"/>, but a replica must get data from its master first, as a link may have just been cut.</summary>
+    public async Task<string?> AwaitMasterAsync(TimeProvider clock, CancellationToken cancel)
+    {
+        const string Offset = "slave_repl_offset";
+        if (!IsReplica)
+            return null;
+        for (var began = clock.GetTimestamp(); ; await Task.Delay(ReplicaPollInterval, clock, cancel))
+        {
+            var info = ReadInfo();
+            if (WhyStale(info) is { } reason)
+                return reason;
+            if (NumberOf(info, Offset) != NumberOf(_infoAtStart, Offset))
+                return null;
+            if (clock.GetElapsedTime(began).TotalSeconds > MasterSilenceMaxSeconds)
+                return $"Redis is a replica that has got nothing from its master for {MasterSilenceMaxSeconds} s, so it may lack writes";
+        }
+    }
+
     public long CountKeys() => _redis.Call("DBSIZE").Number;
 
     /// <summary>The commands of applications that we lack, with their calls in all databases since Redis has started.</summary>
@@ -111,6 +151,18 @@ internal sealed class RedisSource
             .ToList();
     }
 
+    private static string? WhyStale(Dictionary<string, string>? info)
+    {
+        if (info is null)
+            return "Redis is a replica that refuses INFO, so it is unknown whether it has all writes";
+        if (info.GetValueOrDefault("master_link_status") == "down")
+            return $"Redis is a replica that lost its master {NumberOf(info, "master_link_down_since_seconds")} s ago, "
+                + "so it lacks all later writes";
+        return NumberOf(info, "master_last_io_seconds_ago") is > MasterSilenceMaxSeconds and var seconds
+            ? $"Redis is a replica that has got nothing from its master for {seconds} s, so it may lack writes"
+            : null;
+    }
+
     private static bool IsMissing(string command) =>
         !RedisCommandNames.IsSupported(command) && !RedisCommandNames.IsProbe(command) && !RedisCommandNames.IsAdministration(command);
 
@@ -127,7 +179,7 @@ internal sealed class RedisSource
     private static bool IsNearlyFull(Dictionary<string, string>? info, long addedBytes = 0) =>
         MayEvict(info) && NumberOf(info, "maxmemory") - NumberOf(info, "used_memory") < HeadroomBytes + addedBytes;
 
-    /// <summary>A replica whose master has died may be the last copy, so only one that has never had the data is refused.</summary>
+    /// <summary>A replica whose master has died may be the last copy, but no option permits one that has never had the data.</summary>
     private void CheckReplica()
     {
         if (_infoAtStart?.GetValueOrDefault("master_link_status") != "down")
@@ -136,7 +188,6 @@ internal sealed class RedisSource
         var seconds = NumberOf(_infoAtStart, "master_link_down_since_seconds");
         if (seconds < 0 || seconds > NumberOf(_infoAtStart, "uptime_in_seconds"))
             throw new RedisSourceException("it is a replica that has never reached its master", "name the master, or wait until the replica has synchronized");
-        Notes.Add($"Redis is a replica that lost its master {seconds} s ago, so it lacks all later writes");
     }
 
     private void Require(string failure, params object[] command)
