@@ -166,6 +166,8 @@ public sealed record CheckpointClientOptions
             yield return $"AnswerBytesMax = {AnswerBytesMax}, must be {1 << 20} to {Array.MaxLength}";
         if (Tls is { Certificate.Length: 0 })
             yield return "Tls.Certificate is empty, must be a file";
+        else if (Tls is { Authority.Length: 0 } && !IsLocal && ActorSystem is null)
+            yield return "Tls.Authority is empty, must be the file of the hosts' certificate authority";
         if (HoconFault() is { } unread)
             yield return unread;
     }

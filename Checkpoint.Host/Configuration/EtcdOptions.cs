@@ -59,6 +59,8 @@ public sealed record EtcdOptions(IReadOnlyList<Uri> Endpoints, string Prefix, Tl
             reader.Fault(CertificateKey, own.Key.Length > 0 ? "must be set with journal.etcd.key" : "or checkpoint.tls.certificate must be set for an https endpoint");
         else if (FaultOf(tls) is { } fault)
             reader.Fault(CertificateKey, $"= {tls.Certificate}, cannot be used: {fault}");
+        else if (tls.Authority.Length == 0)
+            reader.Fault("journal.etcd.authority", "or checkpoint.tls.authority must be set for an https endpoint");
         return tls;
 
         string PathOf(string key) => reader.Text(key) is { Length: > 0 } path && !reader.IsFaulty(key) ? PathRules.File(reader, key, path, Directory.GetCurrentDirectory()) : "";

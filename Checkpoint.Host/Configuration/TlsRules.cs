@@ -71,6 +71,12 @@ internal static class TlsRules
 
     private static void Judge(OptionsReader reader, TlsOptions options, List<string>? warnings)
     {
+        if (options.Authority.Length == 0)
+        {
+            reader.Fault("tls.authority", "must be set with checkpoint.tls.enabled = on: name the authority of the cluster's certificates");
+            return;
+        }
+
         try
         {
             if (TlsCredentials.Load(options).Untrusted() is not { } why)

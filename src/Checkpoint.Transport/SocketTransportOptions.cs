@@ -113,6 +113,8 @@ internal sealed record SocketTransportOptions
         {
             if (Text("tls.certificate").Length == 0)
                 faults.Add($"{Section}.tls.certificate must be set with tls.enabled = on");
+            else if (Text("tls.authority").Length == 0)
+                faults.Add($"{Section}.tls.authority must be set with tls.enabled = on");
             return new TlsOptions
             {
                 Certificate = Text("tls.certificate"),

@@ -7,7 +7,7 @@ namespace Checkpoint.Client.Connection;
 /// <param name="SecretFile">The file of the hosts' <c>checkpoint.secret-file</c>; empty: they ask for none.</param>
 /// <param name="Certificate">
 /// A PEM file, for hosts with mutual TLS; empty: plain. What <c>checkpoint certs init</c> has made with it is found beside it: its key, and <c>authority.pem</c>.
-/// Without them the key stands in the file itself, and the system's authorities are trusted.
+/// Without a key file, the key stands in the file itself.
 /// </param>
 /// <param name="ServerName">See <see cref="TlsOptions.ServerName"/>.</param>
 internal sealed record ClientProof(string SecretFile, string Certificate, string ServerName = "")
@@ -24,7 +24,7 @@ internal sealed record ClientProof(string SecretFile, string Certificate, string
         Certificate = Certificate,
         ServerName = ServerName,
         Key = IfThere(Path.ChangeExtension(Certificate, KeyEnding)),
-        Authority = IfThere(Path.Combine(Path.GetDirectoryName(Certificate) ?? "", Authority)),
+        Authority = Path.Combine(Path.GetDirectoryName(Certificate) ?? "", Authority),
     };
 
     public bool UsesTls => Tls is not null;

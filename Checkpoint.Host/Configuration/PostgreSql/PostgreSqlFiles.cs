@@ -16,6 +16,8 @@ internal static partial class PostgreSqlFiles
             faults.Add($"has Passfile = {passwords}, which cannot be used: {passfileFault}");
         if (faults.Count > 0 || builder.SslMode == SslMode.Disable)
             return faults;
+        if (builder.SslMode == SslMode.VerifyCA && string.IsNullOrEmpty(builder.RootCertificate) && !IsRootElsewhere)
+            faults.Add("has SSL Mode = VerifyCA without Root Certificate, which accepts any public certificate: set it, or use VerifyFull");
         if (builder.RootCertificate is { Length: > 0 } root && RootFault(root) is { } rootFault)
             faults.Add($"has Root Certificate = {root}, which is not a certificate: {rootFault}");
         if (builder.SslCertificate is { Length: > 0 } own && OwnFault(own, builder) is { } ownFault)
@@ -70,6 +72,10 @@ internal static partial class PostgreSqlFiles
     /// <summary>Npgsql takes the key from there when the string names none.</summary>
     private static bool IsKeyElsewhere => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("PGSSLKEY"))
         || File.Exists(Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".postgresql", "postgresql.key"));
+
+    /// <summary>Npgsql takes the authority from there when the string names none.</summary>
+    private static bool IsRootElsewhere => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("PGSSLROOTCERT"))
+        || File.Exists(Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".postgresql", "root.crt"));
 
     private static string? FaultOf(Action load)
     {

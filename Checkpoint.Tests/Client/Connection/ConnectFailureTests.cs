@@ -74,7 +74,8 @@ public sealed class ConnectFailureTests
     }
 
     [Theory(DisplayName = "A configuration that cannot work is an ArgumentException with the reason")]
-    [InlineData("akka.remote.checkpoint-tcp.tls.enabled = on\nakka.remote.checkpoint-tcp.tls.certificate = \"/no/such.p12\"", "/no/such.p12")]
+    [InlineData("akka.remote.checkpoint-tcp.tls { enabled = on, certificate = \"/no/such.p12\", authority = a.pem }", "/no/such.p12")]
+    [InlineData("akka.remote.checkpoint-tcp.tls { enabled = on, certificate = own.p12 }", "tls.authority must be set")]
     [InlineData("akka.actor.provider = \"No.Such.Provider, Nowhere\"", "actor system")]
     [InlineData("akka { remote.log-remote-lifecycle-events = on", "Hocon, line 1: '{' is not closed")]
     [InlineData("akka {\n loglevel = INFO\n}\n}\nakka.loglevel = DEBUG", "Hocon, line 4: '}' closes nothing")]

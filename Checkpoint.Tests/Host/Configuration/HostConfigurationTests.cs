@@ -79,7 +79,7 @@ public sealed class HostConfigurationTests
             using var other = new TestAuthority(directory.FullName, "other");
             foreach (var (file, trusted, reason) in new[]
                 {
-                    (own, "", "is not valid here: "), (own, other.PemFile, "is not valid here: "), (authority.PemFile, "", "cannot be used: "),
+                    (own, other.PemFile, "is not valid here: "), (authority.PemFile, authority.PemFile, "cannot be used: "),
                     (own, own, "is not valid here: "), (own, authority.PemFile, ""),
                 })
             {

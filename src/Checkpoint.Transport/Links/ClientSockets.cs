@@ -18,6 +18,8 @@ public sealed class ClientSockets
     /// <exception cref="UnauthorizedAccessException">The user may not read it.</exception>
     public ClientSockets(TlsOptions? tls, string secretFile)
     {
+        if (tls is { Authority.Length: 0 })
+            throw new TlsException("Tls.Authority is empty, must be the file of the hosts' certificate authority");
         _security = new Security(tls is null ? null : new TlsSource(tls, why => throw new IOException(why)), secretFile.Length == 0 ? null : SecretFile.Read(secretFile), Role.Client);
     }
 

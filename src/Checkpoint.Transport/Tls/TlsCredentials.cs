@@ -14,7 +14,7 @@ public sealed class TlsCredentials
 
     private readonly SslStreamCertificateContext _context;
     private readonly X509Certificate2Collection _chain;
-    private readonly X509Certificate2Collection? _authorities;
+    private readonly X509Certificate2Collection _authorities;
     private readonly TlsOptions _options;
 
     internal TlsCredentials(TlsFiles files)
@@ -94,8 +94,7 @@ public sealed class TlsCredentials
 
     /// <summary>The runtime trusts only roots. A chain through an intermediate that is an authority is good if all that it lacks is a trusted root.</summary>
     private bool EndsAtAuthority(X509Chain chain) =>
-        _authorities is not null
-        && chain.ChainStatus.All(status => status.Status is X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot)
+        chain.ChainStatus.All(status => status.Status is X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot)
         && chain.ChainElements.Skip(1).Any(element => _authorities.Any(authority => authority.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span)));
 
     /// <summary>No name server decides what <c>localhost</c> is, so a certificate for a loopback address is one for that name.</summary>
@@ -115,8 +114,6 @@ public sealed class TlsCredentials
         // Online would ask the authority's server at each handshake.
         var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
         policy.ApplicationPolicy.Add(new Oid(usage));
-        if (_authorities is null)
-            return policy;
         policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         policy.CustomTrustStore.AddRange(_authorities);
         return policy;

@@ -14,8 +14,8 @@ internal sealed class TlsFiles(TlsOptions options)
 
     public bool IsSameAs(TlsFiles other) => Same(_certificate, other._certificate) && Same(_key, other._key) && Same(_authority, other._authority);
 
-    /// <returns>Null: those of the system are trusted.</returns>
-    public X509Certificate2Collection? Authorities() => _authority?.Certificates(password: "");
+    /// <returns>None for a server whose clients show no certificate. Those of the system are never trusted.</returns>
+    public X509Certificate2Collection Authorities() => _authority?.Certificates(password: "") ?? [];
 
     /// <summary>
     /// This side's certificate is the one that matches the key, wherever it is in its file. Of several, the one that expires last is used.

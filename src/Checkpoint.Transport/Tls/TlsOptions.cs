@@ -12,7 +12,7 @@ public sealed record TlsOptions
     /// <summary>Of the PKCS#12 file or the key; empty: none.</summary>
     public string Password { get; init => field = value ?? ""; } = "";
 
-    /// <summary>File of the authorities that are trusted, roots or intermediates, and no others; empty: those of the system.</summary>
+    /// <summary>File of the authorities that are trusted, roots or intermediates, and no others. It is required.</summary>
     public string Authority { get; init => field = value ?? ""; } = "";
 
     /// <summary>The certificate of who is connected to must be issued for the name or address that it was reached by.</summary>
