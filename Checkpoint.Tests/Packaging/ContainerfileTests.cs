@@ -13,4 +13,9 @@ public sealed class ContainerfileTests
         Assert.Equal(["FROM scratch", "ADD root.tar /"], File.ReadLines(Repository.PathOf("packaging/container/Containerfile")).Where(line => !line.StartsWith('#')).Take(2));
         Assert.Matches(@"(?s)packaging/container/root\.sh .*podman build", File.ReadAllText(Repository.PathOf(builder)));
     }
+
+    [Fact(DisplayName = "The data directories are volumes, declared after the step that gives them to the host's user")]
+    public void Volumes() => Assert.Matches(
+        @"(?s)install -d -o checkpoint .*\nVOLUME /var/lib/checkpoint /var/lib/checkpoint-mirror\n",
+        Repository.Read("packaging/container/Containerfile"));
 }

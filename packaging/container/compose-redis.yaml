@@ -8,12 +8,7 @@ x-redis: &redis
 services:
   # Clients come through published ports, so the certificate that they see must name this machine.
   certificates:
-    entrypoint:
-      - sh
-      - -ec
-      - |
-        [ -e tls/authority.pem ] || checkpoint certs init tls --host ckpt-a --host ckpt-b --host ckpt-c
-        [ -e tls/localhost.pem ] || checkpoint certs init tls --host localhost
+    entrypoint: ["sh", "/compose-credentials.sh", "localhost"]
 
   ckpt-a:
     environment:

@@ -10,6 +10,8 @@ x-host: &host
   restart: on-failure
   # Above checkpoint.shutdown-timeout (40 s): a host that stops hands over first.
   stop_grace_period: 60s
+  environment:
+    PGPASSFILE: /etc/checkpoint/tls/journal.pgpass
   depends_on:
     journal:
       condition: service_healthy
@@ -23,13 +25,20 @@ x-host: &host
     start_period: 60s
 
 services:
-  # Who is in the cluster, and which checkpoints there are. Nobody but the containers of this file reaches it.
+  # Who is in the cluster, and which checkpoints there are.
   journal:
     image: postgres:17
+    entrypoint: ["sh", "/compose-journal.sh"]
+    depends_on:
+      certificates:
+        condition: service_completed_successfully
     environment:
       POSTGRES_USER: checkpoint
-      POSTGRES_HOST_AUTH_METHOD: trust
+      POSTGRES_PASSWORD_FILE: /run/journal/password
+      POSTGRES_INITDB_ARGS: --auth-host=scram-sha-256
     volumes:
+      - ./compose-journal.sh:/compose-journal.sh:ro
+      - journal-password:/run/journal:ro
       - journal:/var/lib/postgresql/data
     healthcheck:
       test: ["CMD", "pg_isready", "--host=127.0.0.1", "--username=checkpoint"]
@@ -39,16 +48,24 @@ services:
   certificates:
     image: checkpointd
     pull_policy: never
-    entrypoint: ["sh", "-c", "[ -e tls/authority.pem ] || checkpoint certs init tls --host ckpt-a --host ckpt-b --host ckpt-c"]
+    # New volumes belong to root.
+    user: "0"
+    network_mode: none
+    entrypoint: ["sh", "/compose-credentials.sh"]
     working_dir: /etc/checkpoint
     volumes:
+      - ./compose-credentials.sh:/compose-credentials.sh:ro
       - tls:/etc/checkpoint/tls
+      - journal-password:/etc/checkpoint/journal
+      - ckpt-a-tls:/etc/checkpoint/ckpt-a
+      - ckpt-b-tls:/etc/checkpoint/ckpt-b
+      - ckpt-c-tls:/etc/checkpoint/ckpt-c
 
   ckpt-a:
     <<: *host
     volumes:
       - ./cluster.conf:/etc/checkpoint/cluster.conf:ro
-      - tls:/etc/checkpoint/tls
+      - ckpt-a-tls:/etc/checkpoint/tls:ro
       - ckpt-a:/var/lib/checkpoint
     command:
       - --config=/etc/checkpoint/cluster.conf
@@ -63,7 +80,7 @@ services:
     <<: *host
     volumes:
       - ./cluster.conf:/etc/checkpoint/cluster.conf:ro
-      - tls:/etc/checkpoint/tls
+      - ckpt-b-tls:/etc/checkpoint/tls:ro
       - ckpt-b:/var/lib/checkpoint
     command:
       - --config=/etc/checkpoint/cluster.conf
@@ -76,7 +93,7 @@ services:
     <<: *host
     volumes:
       - ./cluster.conf:/etc/checkpoint/cluster.conf:ro
-      - tls:/etc/checkpoint/tls
+      - ckpt-c-tls:/etc/checkpoint/tls:ro
       - ckpt-c:/var/lib/checkpoint
     command:
       - --config=/etc/checkpoint/cluster.conf
@@ -88,6 +105,10 @@ services:
 volumes:
   tls:
   journal:
+  journal-password:
   ckpt-a:
   ckpt-b:
   ckpt-c:
+  ckpt-a-tls:
+  ckpt-b-tls:
+  ckpt-c-tls:
