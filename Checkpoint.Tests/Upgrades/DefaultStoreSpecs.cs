@@ -22,6 +22,21 @@ public sealed class DefaultStoreSpecs : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
 
+    [Fact(DisplayName = "A new host with a file of hocon keeps its content over a stop, and serves it again after kill -9")]
+    public async Task New_cluster()
+    {
+        var host = await _cluster.RunAsync(0);
+        await _cluster.SaveAsync(0, "kept");
+        await host.StopAsync();
+        host = await _cluster.RunAsync(0);
+        host.Kill();
+        await host.ExitCodeAsync();
+
+        await _cluster.RunAsync(0);
+
+        await _cluster.AssertSavedAsync(0, "kept");
+    }
+
     [NeedsFact(History, DisplayName = "Hosts of 0.9 without stores are upgraded in turn, and after the upgrade a stop loses nothing")]
     public async Task Upgrade()
     {
