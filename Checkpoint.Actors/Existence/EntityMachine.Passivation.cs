@@ -45,10 +45,8 @@ internal sealed partial class EntityMachine
     /// <summary>The entity only waits for a command or for the end of a retention.</summary>
     private bool IsAtRest =>
         _errands.IsEmpty && !_commands.AnyWaits && _inFlight.Count == 0 && _awaitedSince.Count == 0 && _answers.Count == 0 && _rollCall is null or { IsComplete: true }
-        && !State.IsAbsent && State.OpenerCount <= NotedOpenersMax
+        && !State.IsAbsent && State.OpenerCount <= (_options.IsResident && !IsLeaving ? 0 : EntityNote.OpenersMax)
         && !_lostAt.Keys.Any(host => State.Lives.Values.Any(life => life.HasOpenerOn(host) && (life.Unlinked || !IsStopped(host))));
-
-    private int NotedOpenersMax => _options.IsResident ? 0 : EntityNote.OpenersMax;
 
     private bool IsLeaving => _leaveAt != AisTime.End;
 
@@ -67,8 +65,7 @@ internal sealed partial class EntityMachine
     /// <summary>No roll call reaches a host that has stopped, so only a note can tell the next run what is open there.</summary>
     private void Leave()
     {
-        var mayNote = State.OpenerCount > 0 && State.OpenerCount <= NotedOpenersMax && _awaitedSince.Count == 0
-            && _commands.Current is null;
+        var mayNote = State.OpenerCount is > 0 and <= EntityNote.OpenersMax && _awaitedSince.Count == 0 && _commands.Current is null;
         if (Phase != EntityPhase.Ready || _view.Hosts.Count == 1 || !mayNote)
         {
             Move();

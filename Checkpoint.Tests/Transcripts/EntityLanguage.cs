@@ -33,6 +33,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   filling a'                         that host has no full replica until "deliver"
 ///   no active                          the replicas lose the active one, as in a drain, a quarantine or a restore
 ///   stop a                             it stops cleanly; a view without it follows      drain a     nobody waits for it any more
+///   resident                           runs that begin from now on are not passivated while the checkpoint is open
 ///   import p at a                      as "open p at a create", by 'checkpoint import'
 ///   openers                            who has it open
 ///   wait 300                           milliseconds
@@ -145,6 +146,9 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         {
             case ["passivate", "after", var idle]:
                 _options = _options with { PassivateAfter = TimeSpan.FromMilliseconds(long.Parse(idle, CultureInfo.InvariantCulture)) };
+                break;
+            case ["resident"]:
+                _options = _options with { IsResident = true };
                 break;
             case ["stop", var host]:
                 _runs.GetValueOrDefault(IdOf(host))?.Tell(EntityInput.Leave.Instance);

@@ -49,6 +49,32 @@ public sealed class LocalReattachSpecs
         HostLogs.AssertGood(cluster);
     }
 
+    [Fact(DisplayName = "Checkpoints with retention 0 outlast a clean stop of their program's host, and go when that host is drained")]
+    public async Task Clean_stop()
+    {
+        await using var cluster = HostCluster.Of(3);
+        cluster.Settings.AddRange(["checkpoint.entity.reattach-grace=1s", "checkpoint.entity.sweep-interval=1s"]);
+        await cluster.StartAllAsync();
+        await using var waiting = await ConnectAsync(cluster, 0);
+        for (var number = 0; number < 12; number++)
+            await OpenedAsync(waiting, new Open(Name($"waiting{number}"), Both | OpenFlags.Create, Attributes(retention: TimeSpan.Zero)));
+        var node = ((NodeStatus)(await SendAsync(waiting, new GetNodeStatus())).Body!).NodeName;
+
+        cluster.Started[0].Term();
+        await cluster.Started[0].ExitCodeAsync();
+
+        // The end of this retention shows that several grace periods and sweeps have passed.
+        await cluster.CommandAsync(1, "put", "clock", "s", "x", "--retention", "4s");
+        var witness = new Administrator(cluster.SocketPath(1));
+        await Eventually.TrueAsync("that retention ends", async () => await CountAsync("clock") == 0, HostUnderTest.Patience);
+        Assert.Equal(12, await CountAsync("waiting"));
+        await cluster.CommandAsync(1, "drain", node);
+        await Eventually.TrueAsync("all are gone", async () => await CountAsync("waiting") == 0, HostUnderTest.Patience);
+
+        async Task<int> CountAsync(string part) =>
+            (await witness.NamesAsync()).Count(name => $"{name}".Contains(part, StringComparison.Ordinal));
+    }
+
     [Fact(DisplayName = "A re-attached handle that tracks is told what others change")]
     public async Task Tracking_goes_on()
     {
