@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Checkpoint.Client;
 using Checkpoint.Protocol;
 
@@ -81,7 +82,9 @@ internal static class OldestEntries
     private static async ValueTask<IEnumerable<(SectionId Id, long Size)>?> TrySampleAsync(ICheckpoint cache, long count)
     {
         Dictionary<SectionId, SectionFacts> sample = [];
-        var cursor = (uint)Random.Shared.NextInt64(uint.MaxValue);
+
+        // Servers must not begin at the same place, or they would evict the newer entries there too.
+        var cursor = BitConverter.ToUInt32(RandomNumberGenerator.GetBytes(sizeof(uint)));
         for (var ends = 0; sample.Count < count; ends += cursor == 0 ? 1 : 0)
         {
             if (ends == 2 || await TryScanAsync(cache, cursor).ConfigureAwait(false) is not { } page)
