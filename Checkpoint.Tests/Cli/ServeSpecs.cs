@@ -82,7 +82,7 @@ public sealed class ServeSpecs : IDisposable
         await using (var first = Serve("--hosts", "2"))
         {
             connection = await ConnectionStringAsync(first);
-            await CommandAsync("put", "orders", "7", "hello");
+            await CommandAsync("put", "orders", "7", "hello", "--retention", "1h");
             Signals.Send(first.Pid, Signal.Term);
             await first.EndAsync();
         }
