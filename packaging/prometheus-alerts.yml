@@ -100,7 +100,10 @@ groups:
         annotations: { summary: "The mirror {{ $labels.mirror }} lags, so the loss of its site would cost more; 'checkpoint status' says why" }
       - alert: CheckpointMirrorKept
         expr: max by (job, cluster, mirror) (checkpoint_mirror_kept) == 1
-        annotations: { summary: "The mirror {{ $labels.mirror }} may have the last copy of some checkpoints, and deletes it after seven days" }
+        annotations: { summary: "The mirror {{ $labels.mirror }} may have the last copy of some checkpoints" }
+      - alert: CheckpointMirrorKeptFull
+        expr: max by (job, cluster, mirror) (checkpoint_mirror_kept_full) == 1
+        annotations: { summary: "The mirror {{ $labels.mirror }} has no room to keep what the cluster loses next" }
       - alert: CheckpointMirrorPromoted
         expr: max by (job, cluster, mirror) (checkpoint_mirror_promoted) == 1
         annotations: { summary: "The mirror {{ $labels.mirror }} is promoted, so programs must use only one of the two sites" }

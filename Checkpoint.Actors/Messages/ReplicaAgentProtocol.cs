@@ -86,6 +86,16 @@ public static class ReplicaAgentProtocol
     /// </summary>
     internal sealed record ListMirrored(ulong Number, bool WantsAll) : ICommand;
 
+    /// <summary>Which of these has this host seen unlinked or deleted? Answered by <see cref="DeletedList"/>, or by a refusal.</summary>
+    internal sealed record ListDeleted(ulong Number, IReadOnlyList<IncarnationId> Candidates) : ICommand;
+
+    internal sealed record DeletedList(ulong Number, IReadOnlyList<IncarnationId> Deleted) : IReply
+    {
+        public AisStatus Status => AisStatus.Ok;
+
+        public string? Reason => null;
+    }
+
     /// <param name="Gone">Null if all checkpoints are listed.</param>
     internal sealed record MirroredList(ulong Number, IReadOnlyDictionary<IncarnationId, long> LogEnds, IReadOnlyList<IncarnationId>? Gone) : IReply
     {
@@ -355,6 +365,8 @@ public static class ReplicaAgentProtocol
 
         /// <inheritdoc cref="Replica.WrittenAt"/>
         internal long WrittenAt { get; init; }
+
+        internal WriteHistory Writes { get; init; } = WriteHistory.Unknown;
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>

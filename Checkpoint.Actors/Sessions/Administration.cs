@@ -54,7 +54,7 @@ public sealed class Administration : ReceiveActor
             or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints
             or SessionProtocol.ListRaised { Name: null } or MirrorProtocol.GetMirrors or MirrorProtocol.PreparePromotion;
         var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name
-            ?? (_order.Command as SessionProtocol.ListRaised)?.Name;
+            ?? (_order.Command as SessionProtocol.ListRaised)?.Name ?? (_order.Command as MirrorProtocol.GetWrites)?.Name;
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
     }

@@ -36,8 +36,14 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
                 return new NodeMirrors(cluster, AisTime.Now(Node.Clock), CountNotMirrored(status), status.Mirrors);
             case PreparePromotion prepare:
                 _chosen = prepare.Names;
-                await PreparePromotionAsync().ConfigureAwait(false);
+                await PreparePromotionAsync(prepare.AllowsOpen).ConfigureAwait(false);
                 return await DescribeWritesAsync().ConfigureAwait(false);
+            case GetWrites:
+                return new CheckpointWrites(status.Incarnations.LastOrDefault(held => !held.Unlinked)?.Writes ?? WriteHistory.Unknown);
+            case FindDeletions find:
+                var reply = await Node.Agent.Ask<IReply>(new ListDeleted(0, find.Checkpoints), AskLimit).ConfigureAwait(false);
+                var list = reply as DeletedList ?? throw new CheckpointException(reply.Status, reply.Reason);
+                return new KnownDeletions(list.Deleted);
             default:
                 throw new CheckpointException(AisStatus.NotSupported, $"{Node.NodeName} is a host, and no mirror");
         }
@@ -62,12 +68,12 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
 
     private List<IncarnationStatus> Mirrored(AgentStatus all) => [.. Chosen(all).Where(held => held.Level != SaveLevel.Memory)];
 
-    private async Task PreparePromotionAsync()
+    private async Task PreparePromotionAsync(bool allowsOpen)
     {
         if (!status.Serving)
             throw new CheckpointException(AisStatus.TryAgain, $"{Node.NodeName} does not serve");
         var mirrored = Mirrored(status);
-        var open = await OpenOnesAsync(mirrored).ConfigureAwait(false);
+        var open = allowsOpen ? [] : await OpenOnesAsync(mirrored).ConfigureAwait(false);
         var began = Node.Clock.GetTimestamp();
         while (open.Count > 0 && Node.Clock.GetElapsedTime(began) < CloseTime)
         {

@@ -68,8 +68,8 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
         AkkaRules.CheckConfigLog(own, options.Journal.ConnectionString, faults);
         TlsRules.WarnIfUnused(own, warnings);
         RedisRules.WarnIfUnused(own, warnings);
-        if (own.HasPath("checkpoint.mirror.lag-max"))
-            warnings.Add("checkpoint.mirror.lag-max has no effect on a host: set it on the mirror");
+        foreach (var key in ((string[])["checkpoint.mirror.lag-max", "checkpoint.mirror.kept-max"]).Where(own.HasPath))
+            warnings.Add($"{key} has no effect on a host: set it on the mirror");
         RedisRules.WarnIfUnencrypted(options.Redis, warnings);
         NetworkRules.Check(own, options, faults);
         if (faults.Count == 0 && NetworkRules.Listening(own, options, faults, warnings) is { } listening)

@@ -121,6 +121,7 @@ public sealed record HostOptions
         if (reader.Text("mirror.server-name").Length > 0)
             reader.Fault("mirror.server-name", "must be empty without checkpoint.mirror.hosts");
         ReadLagMax(reader);
+        ReadKeptMax(reader);
         return options;
     }
 
@@ -134,6 +135,8 @@ public sealed record HostOptions
     }
 
     internal static TimeSpan ReadLagMax(OptionsReader reader) => reader.Duration("mirror.lag-max", TimeSpan.FromSeconds(5), TimeSpan.FromDays(1));
+
+    internal static long ReadKeptMax(OptionsReader reader) => reader.Bytes("mirror.kept-max", 1 << 20, 64L << 30);
 
     /// <summary>The files of packaged clusters lack this key, so that an earlier release can still read them.</summary>
     private static int ReadMirrorPort(OptionsReader reader)

@@ -119,7 +119,10 @@ public static class HostMetrics
                 report => report.IsBehind ? 1 : 0),
             Of("checkpoint_mirror_kept", "", "1 while a mirror has an export of content that the cluster lacks.",
                 report => report.Warnings.HasFlag(MirrorWarnings.KeepsExports) ? 1 : 0),
-            Of("checkpoint_mirror_promoted", "", "1 once the promotion of a mirror has begun.", report => report.IsPromoted ? 1 : 0),
+            Of("checkpoint_mirror_kept_full", "", "1 while a mirror's exports are at their bound, so that it makes no further one.",
+                report => report.Warnings.HasFlag(MirrorWarnings.ExportsAreFull) ? 1 : 0),
+            Of("checkpoint_mirror_promoted", "", "1 once the promotion of a mirror has begun.",
+                report => report.IsPromoted || report.HasMoved ? 1 : 0),
         ];
 
         Metric Of(string name, string unit, string help, Func<MirrorReport, double> value) => new(name, Gauge, unit, help, reading =>

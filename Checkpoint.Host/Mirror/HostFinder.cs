@@ -11,6 +11,8 @@ namespace Checkpoint.Host.Mirror;
 /// </summary>
 internal sealed class HostFinder(HostClientOptions options, HostConnector connector, TimeProvider clock)
 {
+    private const int DeletionsAtOnce = 4096;
+
     private volatile View _view = new(Guid.Empty, []);
 
     /// <summary>The address of the last sender, which may still have the snapshots that the mirror has.</summary>
@@ -61,6 +63,31 @@ internal sealed class HostFinder(HostClientOptions options, HostConnector connec
         }
 
         throw new IOException(string.Join("; ", causes));
+    }
+
+    /// <summary>Asks one host after another, because each knows only the deletions since its own start.</summary>
+    /// <param name="onFailure">Gets the cause if a host cannot be asked.</param>
+    /// <returns>Those whose deletion a host has recorded.</returns>
+    public List<IncarnationId> FindDeletions(List<IncarnationId> gone, Action<string> onFailure)
+    {
+        List<IncarnationId> deleted = [];
+        foreach (var address in Candidates.TakeWhile(_ => deleted.Count < gone.Count))
+        {
+            try
+            {
+                using var session = Open(address);
+                if (((NodeHosts)session.Call(new GetNodeHosts())!).Protocol < ProtocolFor.MovedCheckpoints)
+                    continue;
+                foreach (var batch in gone.Except(deleted).ToList().Chunk(DeletionsAtOnce))
+                    deleted.AddRange(((KnownDeletions)session.Call(new FindDeletions(batch))!).Checkpoints);
+            }
+            catch (Exception e) when (HostSession.Ends(e))
+            {
+                onFailure($"{address}: {HostSession.CauseOf(e)}");
+            }
+        }
+
+        return deleted;
     }
 
     private static Guid ClusterOf(HostSession session) => ((NodeMirrors)session.Call(new GetMirrors())!).Cluster;

@@ -9,6 +9,7 @@ namespace Checkpoint.Host.Mirror;
 /// <summary>Answers one client of a mirror's socket from the last saved round.</summary>
 internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFollower follower, HostFinder hosts) : IDisposable
 {
+    private readonly MoveRecorder _moves = new(name, machine);
     private SnapshotDump? _dump;
 
     /// <summary>It pins a checkpoint's blocks for an export.</summary>
@@ -56,6 +57,10 @@ internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFoll
         ReadStale read => Read(read),
         PreparePromotion => Prepare(request),
         GetPreparation => follower.Preparation ?? throw new CheckpointException(AisStatus.NotExist, "the mirror knows of no last round"),
+        RecordMove record => AtFirstSite(session => _moves.Record(session, record.Move, roundTime: AisTime.End)),
+        UndoMove => follower.Report.IsPromoted ? follower.Status : AtFirstSite(_moves.Undo),
+        BeginPromotion begin => Promote(Promotion.Begun, begin),
+        GetImporters => new KnownImporters(follower.Importers),
         RecordPromotion record => Promote(record.IsDone ? Promotion.Done : Promotion.Begun),
         _ => throw new CheckpointException(AisStatus.NotSupported, $"{name} is a mirror, which answers only status, list, export and stale reads"),
     };
@@ -120,9 +125,16 @@ internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFoll
         return answer;
     }
 
-    private MirrorStatus Promote(Promotion stage)
+    private MirrorStatus AtFirstSite(Action<HostSession> work)
     {
-        follower.Promote(stage);
+        using var session = hosts.OpenAny();
+        work(session);
+        return follower.Status;
+    }
+
+    private MirrorStatus Promote(Promotion stage, BeginPromotion? begin = null)
+    {
+        follower.Promote(stage, begin);
         return follower.Status;
     }
 }

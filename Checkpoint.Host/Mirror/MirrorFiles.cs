@@ -2,16 +2,16 @@ using System.Globalization;
 using Checkpoint.Actors.Mirror;
 using Checkpoint.Host.Store;
 using Checkpoint.Protocol;
+using static Checkpoint.Protocol.MirrorProtocol;
 
 namespace Checkpoint.Host.Mirror;
 
 /// <summary>The files in a mirror's directory, beside its store (docs/WIRE.md, "The mirror").</summary>
+/// <param name="keptMax">The bound of the kept exports, in bytes.</param>
 /// <param name="clock">Its timestamps are nanoseconds.</param>
-internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<string> warn) : IMirrorFiles
+internal sealed class MirrorFiles(string directory, long keptMax, TimeProvider clock, Action<string> warn) : IMirrorFiles
 {
     private const long RoundFormat = 1;
-
-    private static readonly TimeSpan ExportKeepTime = TimeSpan.FromDays(7);
 
     /// <summary>An empty file marks each stage, because a full disk must not prevent a promotion.</summary>
     public Promotion Promotion { get; private set; } = ((Promotion[])[Promotion.Done, Promotion.Begun])
@@ -21,8 +21,10 @@ internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<s
     public long PromotedAt =>
         Promotion == Promotion.None ? 0 : AisTime.FromTimeSpan(File.GetLastWriteTimeUtc(MarkerOf(directory, Promotion.Begun)) - DateTime.UnixEpoch);
 
-    public List<string> KeptExports =>
-        Directory.Exists(directory) ? [.. Directory.GetFiles(directory, "kept-*.export").Order(StringComparer.Ordinal)] : [];
+    /// <summary>What the promotion moves. It counts only once that has begun.</summary>
+    public Move? Move { get; private set; } = MoveFile.Read(directory);
+
+    public KeptExports Kept => KeptExports.In(directory, keptMax);
 
     private string RoundFile => Path.Combine(directory, "round");
 
@@ -52,7 +54,7 @@ internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<s
         // SQLite goes on writing to a file that has been deleted.
         if (!File.Exists(Path.Combine(directory, StoreFile.Name)))
             throw new IOException($"the store in {directory} has been removed, so the copy is only in memory");
-        Replace(RoundFile, file =>
+        WholeFile.Replace(RoundFile, file =>
         {
             using var text = new StreamWriter(file, leaveOpen: true);
             text.WriteLine(string.Join(' ', (long[])[RoundFormat, round.Time, round.AskedAt + WallOffset, .. round.Restores]));
@@ -61,61 +63,46 @@ internal sealed class MirrorFiles(string directory, TimeProvider clock, Action<s
 
     public void Record(Promotion promotion)
     {
-        // The copy in memory can be promoted even if the store has been removed.
-        Directory.CreateDirectory(directory, StoreFile.Private | UnixFileMode.UserExecute);
+        CreateDirectory();
         File.Open(MarkerOf(directory, promotion), FileMode.OpenOrCreate).Dispose();
         Promotion = promotion;
         StoreRows.Sync(directory);
     }
 
-    public void Export(IReadOnlyList<SavedCheckpoint> checkpoints)
+    /// <summary>What an earlier attempt has moved may be in use at the target, so it stays part of the move.</summary>
+    public void Record(Move move)
     {
-        var path = Path.Combine(directory, string.Create(CultureInfo.InvariantCulture, $"kept-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}.export"));
-        Replace(path, file => Write(checkpoints, file));
-        StoreRows.Sync(directory);
-        warn($"the cluster has lost, deleted or restored {checkpoints.Count} checkpoints since the last round, such as {checkpoints[0].State.Name}. "
-            + $"Their earlier content stays in {path} for {ExportKeepTime.TotalDays:0} days");
+        if (Promotion != Promotion.None && Move is { } earlier && move.Names is { } names)
+            move = move with { Names = earlier.Names?.Union(names).ToList() };
+        Move = move;
+        CreateDirectory();
+        try
+        {
+            WholeFile.Replace(MoveFile.PathOf(directory, move), file => file.Write(MoveFile.ContentOf(move)));
+        }
+        catch (IOException e)
+        {
+            // A full disk must not prevent a promotion.
+            warn($"after a restart, this mirror cannot tell the first site which checkpoints have moved: {e.Message}");
+        }
     }
 
-    public void DeleteOldExports()
+    public void Export(IReadOnlyList<SavedCheckpoint> checkpoints)
     {
-        foreach (var path in KeptExports.Where(path => clock.GetUtcNow() - File.GetLastWriteTimeUtc(path) > ExportKeepTime))
-            File.Delete(path);
+        var loss = $"the cluster has lost, deleted or restored {checkpoints.Count} checkpoints since the last round, "
+            + $"such as {checkpoints[0].State.Name}";
+        if (Kept.IsFull)
+        {
+            warn($"{loss}. Their earlier content is not kept, because the exports have reached checkpoint.mirror.kept-max");
+            return;
+        }
+
+        var path = KeptExport.Write(directory, clock.GetUtcNow(), checkpoints.Select(checkpoint => checkpoint.Dump()));
+        warn($"{loss}. Their earlier content stays in {path}");
     }
 
     private static string MarkerOf(string directory, Promotion stage) => Path.Combine(directory, stage == Promotion.Done ? "promoted" : "promoting");
 
-    private static void Write(IReadOnlyList<SavedCheckpoint> checkpoints, Stream file)
-    {
-        using var writer = new ExportWriter(file);
-        var copy = new DumpCopy(writer, _ => true);
-        foreach (var checkpoint in checkpoints)
-        {
-            using var dump = checkpoint.Dump();
-            while (!dump.IsDone)
-                copy.Add(dump.Next());
-        }
-
-        writer.Finish();
-    }
-
-    private void Replace(string path, Action<Stream> write)
-    {
-        var draft = Path.Combine(directory, "draft");
-        try
-        {
-            using (var file = File.Create(draft))
-            {
-                write(file);
-                file.Flush();
-                FileSync.Sync(file.SafeFileHandle, path);
-            }
-
-            File.Move(draft, path, overwrite: true);
-        }
-        finally
-        {
-            File.Delete(draft);
-        }
-    }
+    /// <summary>The copy in memory can be promoted even if the store has been removed.</summary>
+    private void CreateDirectory() => Directory.CreateDirectory(directory, StoreFile.Private | UnixFileMode.UserExecute);
 }

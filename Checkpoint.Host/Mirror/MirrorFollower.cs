@@ -25,6 +25,8 @@ internal sealed class MirrorFollower(
     /// <summary>After so many joins in a row without a step, another host gets its turn.</summary>
     private const int FruitlessJoinsMax = 2;
 
+    private const int ImportersMax = 64;
+
     private static readonly TimeSpan RoundInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
@@ -40,6 +42,7 @@ internal sealed class MirrorFollower(
     private readonly long _startedAt = clock.GetTimestamp();
     private volatile Trouble? _trouble = new(MirrorState.Disconnected, "it is starting");
     private volatile string _sender = "";
+    private volatile SessionId[] _importers = [];
     private long _saveBeganAt = long.MaxValue;
     private (PromotionPrepared Answer, long At)? _lastAnswer;
 
@@ -66,6 +69,12 @@ internal sealed class MirrorFollower(
     /// </summary>
     public PromotionPrepared? Preparation { get; private set; }
 
+    /// <inheritdoc cref="KnownImporters" path="/param"/>
+    public IReadOnlyList<SessionId> Importers => _importers;
+
+    /// <summary>What the promotion moves; null unless one has begun.</summary>
+    public Move? Move => files.Promotion == Promotion.None ? null : files.Move;
+
     public MirrorStatus Status =>
         new(
             Report,
@@ -74,7 +83,7 @@ internal sealed class MirrorFollower(
             machine.Saved.Count,
             machine.Saved.Bytes,
             files.PromotedAt,
-            files.KeptExports);
+            files.Kept.Paths);
 
     public void OnPrepared(PromotionPrepared answer)
     {
@@ -83,10 +92,17 @@ internal sealed class MirrorFollower(
     }
 
     /// <inheritdoc cref="MirrorMachine.Promote"/>
-    public void Promote(Promotion stage)
+    /// <param name="begin">Null at the end, and from a command line of 0.9.</param>
+    public void Promote(Promotion stage, BeginPromotion? begin = null)
     {
         lock (_saving)
         {
+            if (begin is not null && files.Promotion != Promotion.Done)
+            {
+                files.Record(begin.Move);
+                _importers = [.. _importers.TakeLast(ImportersMax), .. begin.Importers];
+            }
+
             // An answer tells of all later writes only if the saved round has all earlier ones.
             if (files.Promotion == Promotion.None && _lastAnswer is var (answer, at) && machine.Round?.AskedAt > at)
                 Preparation = answer;
@@ -120,7 +136,10 @@ internal sealed class MirrorFollower(
 
     private IEnumerable<(MirrorWarnings Kind, string Text)> Warnings()
     {
-        if (files.KeptExports is [.., var newest] all)
+        var kept = files.Kept;
+        if (kept.IsFull)
+            yield return (MirrorWarnings.ExportsAreFull, "");
+        if (kept.Paths is [.., var newest] all)
             yield return (MirrorWarnings.KeepsExports, $"it keeps {newest}{(all.Count > 1 ? $" and {all.Count - 1} more" : "")}");
         var now = clock.GetUtcNow();
         if (certificate() is { } own && now >= own.RenewAt)
@@ -226,11 +245,10 @@ internal sealed class MirrorFollower(
     private void Save()
     {
         var isFirst = !machine.HasSavedInJoin || _trouble is not null;
+        machine.OnDeleted(hosts.FindDeletions(machine.FindGone(), cause => log.Info("a host does not tell its deletions: {0}", cause)));
         Volatile.Write(ref _saveBeganAt, clock.GetTimestamp());
         try
         {
-            // The save may need their room.
-            files.DeleteOldExports();
             lock (_saving)
                 machine.Save();
             _trouble = null;

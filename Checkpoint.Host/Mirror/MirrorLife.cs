@@ -33,7 +33,7 @@ internal static class MirrorLife
         foreach (var warning in common.Warnings)
             Warn(warning);
 
-        var (store, files, machine) = Load(Path.Combine(directory.Path, StoreName), common.Name, clock, Warn);
+        var (store, files, machine) = Load(Path.Combine(directory.Path, StoreName), options, clock, Warn);
         var connector = common.Connector(Warn);
         var hosts = new HostFinder(common, connector, clock);
         var follower = new MirrorFollower(options, machine, store.Contents!.Metadata.Id, files, hosts, () => connector.InUse, log, clock);
@@ -55,7 +55,7 @@ internal static class MirrorLife
 
         var stop = new CancellationTokenSource(); // Threads may use it until the process ends.
         var following = Start("mirror follower", () => follower.Run(stop.Token));
-        Start("mirror reporter", () => new MirrorReporter(follower, hosts, log).Run(stop.Token));
+        Start("mirror reporter", () => new MirrorReporter(follower, hosts, new(common.Name, machine), log).Run(stop.Token));
         var reason = await HostClientProcess.OrderToStopAsync(orders, lines, log);
         log.Info("stopping: {0}", reason);
         manager?.Stopping(reason);
@@ -68,13 +68,14 @@ internal static class MirrorLife
         void Warn(string text) => log.Warning("{0}", text);
     }
 
-    private static (StoreDirectory Store, MirrorFiles Files, MirrorMachine Machine) Load(string path, string name, TimeProvider clock, Action<string> warn)
+    private static (StoreDirectory Store, MirrorFiles Files, MirrorMachine Machine) Load(
+        string path, MirrorOptions options, TimeProvider clock, Action<string> warn)
     {
         try
         {
             var memory = new ContentMemory();
-            var files = new MirrorFiles(path, clock, warn);
-            var store = StoreDirectory.Open(path, name, memory, warn);
+            var files = new MirrorFiles(path, options.KeptMax, clock, warn);
+            var store = StoreDirectory.Open(path, options.Common.Name, memory, warn);
             if (store.WhyOlder is { } why)
             {
                 warn($"the store in {path} is an older copy, so the time of its round is not known: {why}");

@@ -19,6 +19,9 @@ internal sealed record MirrorOptions(HostClientOptions Common, TimeSpan LagMax, 
     private const int ContentPercent = 40;
     private const string MemoryKey = "replication.memory-max";
 
+    /// <summary>The bound of the kept exports, in bytes.</summary>
+    public long KeptMax { get; private init; }
+
     /// <inheritdoc cref="HostClientOptions.Read(HostFile, ProcessLimits?)"/>
     /// <param name="isCheck">A check fails for a certificate that is not valid. A start does not, because a promotion needs none.</param>
     public static MirrorOptions Read(HostFile file, ProcessLimits? process, bool isCheck = false) =>
@@ -41,6 +44,6 @@ internal sealed record MirrorOptions(HostClientOptions Common, TimeSpan LagMax, 
               tls.server-name = {{HoconText.Quoted(common.Tls?.ServerName ?? "")}}
             }
             """;
-        return new MirrorOptions(common, HostOptions.ReadLagMax(reader), memory, transport);
+        return new MirrorOptions(common, HostOptions.ReadLagMax(reader), memory, transport) { KeptMax = HostOptions.ReadKeptMax(reader) };
     }
 }

@@ -131,6 +131,21 @@ public sealed class MirrorMachineTests : IDisposable
         Assert.Empty(_sites.Files.Kept);
     }
 
+    [Fact(DisplayName = "M3: of the checkpoints that went while the mirror was away, it exports those that no host has seen deleted")]
+    public void Deleted_meanwhile()
+    {
+        var lost = _sites.Source.Create();
+        _sites.CompleteRound();
+        _sites.Source.Delete(_id);
+        _sites.Source.Delete(lost);
+        _sites.Source.RecordedDeletions.Add(_id);
+
+        _sites.RestartMirror();
+        _sites.CompleteRound();
+
+        Assert.Equal([lost], _sites.Files.Kept);
+    }
+
     [Fact(DisplayName = "M3: a quarantine ends the join, and the next one leaves the checkpoint out only if no host has it")]
     public void Quarantine()
     {

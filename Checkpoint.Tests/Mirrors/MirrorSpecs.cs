@@ -28,6 +28,7 @@ public sealed class MirrorSpecs : IAsyncLifetime
         await LeadAsync(Second); // So the target's numbers begin below those of the first site.
         List<long> leaders = [await LeadAsync(First)];
         List<long> locks = [await CountAsync(First, expected: 1)];
+        await First.RunAsync("put", "finished", "job", "done");
         await using (var program = await ConnectAsync(First.Hosts.SocketPath(0)))
         {
             var orders = await program.OpenOrCreateAsync("orders");
@@ -38,6 +39,9 @@ public sealed class MirrorSpecs : IAsyncLifetime
 
         Assert.Contains("nothing is lost", (await PromoteAsync(First, Second)).Out);
         Assert.Equal("write", await Second.RunAsync("get", "orders", "last"));
+        var importers = await AskAsync<MirrorProtocol.KnownImporters>(First.Hosts.MirrorSocket, new MirrorProtocol.GetImporters());
+        Assert.True((await WritesAsync("orders")).IsOnlyBy(importers.Sessions));
+        await Second.RunAsync("unlink", "finished");
         leaders.Add(await LeadAsync(Second));
         locks.Add(await CountAsync(Second, expected: 2));
         Assert.Contains("promoted already", (await PromoteAsync(First, Second, "--replace")).Error);
@@ -50,13 +54,15 @@ public sealed class MirrorSpecs : IAsyncLifetime
         Assert.Contains("nothing is lost", (await PromoteAsync(Second, First, "--replace")).Out);
         leaders.Add(await LeadAsync(First));
         locks.Add(await CountAsync(First, expected: 3));
+        Assert.DoesNotContain("finished", await First.RunAsync("list"));
+        await First.RunAsync("put", "finished", "job", "new");
         await First.RunAsync("drain", "mirror1");
 
         Assert.DoesNotContain("mirror mirror1:", await First.RunAsync("status"));
         Assert.All([leaders, locks], numbers => Assert.Equal(numbers.Distinct().Order(), numbers));
     }
 
-    [Fact(DisplayName = "A mirror starts and answers without its cluster, and an interrupted promotion replaces what it had made")]
+    [Fact(DisplayName = "A mirror starts and answers without its cluster, and a repeated promotion replaces only its own writes")]
     public async Task Disaster()
     {
         await First.RunAsync("put", "orders", "one", "saved");
@@ -76,11 +82,33 @@ public sealed class MirrorSpecs : IAsyncLifetime
         Assert.Contains("add --force", (await PromoteAsync(First, Second)).Error);
         Assert.Contains("add --yes", (await PromoteAsync(First, Second, "--force")).Error);
 
-        await using var mirror = await ConnectAsync(First.Hosts.MirrorSocket);
-        await mirror.Calls.CallAsync<MirrorProtocol.MirrorStatus>(new MirrorProtocol.RecordPromotion(IsDone: false), default);
         await Second.RunAsync("put", "orders", "one", "half");
+        var begin = new MirrorProtocol.BeginPromotion(new(Guid.Empty, null), [(await WritesAsync("orders")).SoleWriter]);
+        await AskAsync<MirrorProtocol.MirrorStatus>(First.Hosts.MirrorSocket, begin);
         Assert.Contains("any writes after", (await PromoteAsync(First, Second, "--force", "--yes")).Out);
         Assert.Equal("saved", await Second.RunAsync("get", "orders", "one"));
+    }
+
+    [Fact(DisplayName = "M3: a deletion during the mirror's absence is not exported, and exports of any age stay, also at their bound")]
+    public async Task Kept_exports()
+    {
+        await First.RunAsync("put", "finished", "job", "done");
+        await CaughtUpAsync(First);
+        _sites.Mirror.Kill();
+        await First.RunAsync("unlink", "finished");
+        var folder = Path.Combine(Path.GetDirectoryName(First.Hosts.MirrorSocket)!, "mirror");
+        var old = Path.Combine(folder, "kept-20200101-000000-000.export");
+        await File.WriteAllTextAsync(old, "the last copy");
+        File.SetLastWriteTimeUtc(old, DateTime.UtcNow.AddDays(-400));
+
+        First.Hosts.StartMirror("checkpoint.mirror.kept-max=2MiB");
+        await CaughtUpAsync(First);
+
+        Assert.Equal([old], Directory.GetFiles(folder, "kept-*"));
+        File.Copy(old, Path.Combine(folder, "kept-20200102-000000-000.export"));
+        await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("its exports have reached their bound"));
+        await CaughtUpAsync(First);
+        Assert.Equal(2, Directory.GetFiles(folder, "kept-*").Length);
     }
 
     [Fact(DisplayName = "M3: after a cluster has lost its store, and then its journal too, the mirror still has the content")]
@@ -124,6 +152,16 @@ public sealed class MirrorSpecs : IAsyncLifetime
         Assert.Contains("memory-max", await RefusalAsync(Second, join));
         await CaughtUpAsync(First);
     }
+
+    private static async Task<T> AskAsync<T>(string socket, MirrorProtocol.MirrorCommand command)
+        where T : MirrorProtocol.MirrorResult
+    {
+        await using var client = await ConnectAsync(socket);
+        return await client.Calls.CallAsync<T>(command, default);
+    }
+
+    private async Task<WriteHistory> WritesAsync(string name) =>
+        (await AskAsync<MirrorProtocol.CheckpointWrites>(Second.Hosts.SocketPath(0), new MirrorProtocol.GetWrites(name))).History;
 
     private static async Task<string> RefusalAsync(RedisCluster cluster, MirrorProtocol.JoinMirror join)
     {

@@ -20,11 +20,11 @@ public sealed class PromotionSpecs : IAsyncLifetime
 
     public Task DisposeAsync() => _sites.DisposeAsync().AsTask();
 
-    [Fact(DisplayName = "A planned promotion fails if a program has written at the first site after the last round")]
+    [Fact(DisplayName = "A planned promotion fails if a program has written a new checkpoint at the first site after the last round")]
     public async Task Late_write()
     {
         await First.RunAsync("put", "orders", "one", "early");
-        using var error = new LineHook("importing", () => First.RunAsync("put", "orders", "two", "late"));
+        using var error = new LineHook("importing", () => First.RunAsync("put", "invoices", "two", "late"));
 
         var run = await CliRun.OfAsync(Promotion(First, Second), "", default, error: error);
 
@@ -107,7 +107,7 @@ public sealed class PromotionSpecs : IAsyncLifetime
     {
         await First.RunAsync("put", "orders", "one", "early");
         await InterruptAsync();
-        await First.RunAsync("put", "orders", "two", "late");
+        await First.RunAsync("put", "invoices", "two", "late");
 
         var run = await PromoteAsync(First, Second);
 
@@ -116,7 +116,36 @@ public sealed class PromotionSpecs : IAsyncLifetime
         var file = Path.Combine(First.Hosts.Directory, "all.export");
         await First.RunAsync("export", file);
         await Second.RunAsync("import", file, "--replace");
-        Assert.Equal("late", await Second.RunAsync("get", "orders", "two"));
+        Assert.Equal("late", await Second.RunAsync("get", "invoices", "two"));
+    }
+
+    [Fact(DisplayName = "M7: a queue that the target has emptied is replaced only on request, and not by a repeat after further writes")]
+    public async Task Emptied_queue()
+    {
+        using (var client = await First.ConnectAsync())
+            await client.SayAsync("RPUSH jobs done");
+        await First.RunAsync("put", "tasks", "one", "done");
+        await WorkOffAsync();
+        await CaughtUpAsync(First);
+
+        Assert.Contains("content of its own in tasks", (await PromoteAsync(First, Second)).Error);
+        Assert.Contains("add --replace", (await PromoteAsync(First, Second, "*")).Error);
+        string[] options = ["*", "--replace", "--backup", Path.Combine(Second.Hosts.Directory, "old.export")];
+        await InterruptAsync(options);
+        await WorkOffAsync();
+        var repeated = await CliRun.OfAsync([.. Promotion(First, Second), .. options]);
+
+        Assert.Contains("programs may have written tasks at the target since the interrupted attempt", repeated.Error);
+        Assert.Equal(ExitCode.Refused, repeated.ExitCode);
+        Assert.Equal(ExitCode.Ok, (await PromoteAsync(First, Second, "zero")).ExitCode);
+
+        async Task WorkOffAsync()
+        {
+            await using var worker = await ConnectAsync(Second.Hosts.SocketPath(0));
+            await using var tasks = await worker.OpenOrCreateAsync("tasks");
+            await tasks.SetAsync("one", "taken"u8.ToArray());
+            await tasks.DeleteSectionAsync("one");
+        }
     }
 
     [Fact(DisplayName = "A target with too low a checkpoints-max is refused while the mirror still follows")]

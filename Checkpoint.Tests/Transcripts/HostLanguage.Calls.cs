@@ -22,6 +22,12 @@ internal sealed partial class HostLanguage
             ["open", var name, "at", var host] => (host, Control(name, new ControlBody.AddReplica(_hosts.Running(host).Id))),
             ["raise", var name, "to", var count, "at", var host] => (host, Control(name, new ControlBody.Raise(new((uint)Number(count))))),
             ["delete", var name, "at", var host] => (host, Control(name, new ControlBody.Delete())),
+            ["unlink", var name, "at", var host] => (host, Control(name, new ControlBody.MarkUnlinked())),
+            ["deletions", "at", var host] => (host, new ListDeleted(++_number, [.. _checkpoints.Values])),
+            ["promote", var name, "in", var records, "at", var host] =>
+                (host, Recording($"{records}/{name}", host, new MoveRecord.Moved("far", Guid.Empty))),
+            ["release", var name, "in", var records, "at", var host] =>
+                (host, Recording($"{records}/{name}", host, new MoveRecord.Released(_hosts.Wall))),
             ["mirrored", "at", var host] => (host, new ListMirrored(++_number, WantsAll: false)),
             ["move", var name, "to", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(host).Id))),
             ["move", var name, "to", var to, "at", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(to).Id))),
@@ -89,8 +95,18 @@ internal sealed partial class HostLanguage
             MaxSections = kind.Contains("narrow") ? 2 : kind.Contains("deep") ? int.MaxValue : Attributes.MaxSections,
             MaxSectionSize = kind.Contains("wide") ? 1 << 20 : Attributes.MaxSectionSize,
         };
-        return Control(name, new ControlBody.Create(IncarnationState.Of(id, isOfLeaders ? ActiveNames.Checkpoint : new CheckpointName(name), attributes, _hosts.Running(host).Id, _hosts.Wall)));
+        var fullName = kind switch
+        {
+            _ when isOfLeaders => ActiveNames.Checkpoint,
+            ["moves"] => MoveRecord.Checkpoint,
+            ["reports"] => MirrorReport.Checkpoint,
+            _ => new CheckpointName(name),
+        };
+        return Control(name, new ControlBody.Create(IncarnationState.Of(id, fullName, attributes, _hosts.Running(host).Id, _hosts.Wall)));
     }
+
+    private ICommand Recording(string section, string host, MoveRecord record) =>
+        Change(section, host, id => new ContentOp.Set(id, record.ToSection(), AisTime.End));
 
     private Control Control(string name, ControlBody body) => new(++_number, Find(name), body, Deadline);
 

@@ -50,6 +50,9 @@ namespace Checkpoint.Tests.Transcripts;
 ///   disk a commits               how many its store has made       disk a changes: how many change rows it has
 ///   memory a short               nothing may grow there
 ///   mirrored at a                what a sender is told: the checkpoints that have changed since it last asked
+///   create m at a moves          the one with the records of moves; "create r at a reports" is the one with the mirrors' reports
+///   promote x in m at a          records x as moved to another site         release x in m at a
+///   unlink x at a                deletions at a: those that a tells a mirror         writes x at a: what a knows of them
 ///   protocol 9                   the oldest of the next hosts      start d old              it speaks no newer one
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view
 ///   copies of x at a             what WAIT answers: the other hosts that have all its committed updates
@@ -108,6 +111,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["protocols"]:
                 _said.AddRange(_hosts.Alive.Select(host => $"{host}: protocol {host.Machine.Hosts.Protocol}"));
+                break;
+            case ["writes", var name, "at", var host]:
+                _said.Add($"{line}: {WritesOf(name, host)}");
                 break;
             case ["report", "starts"]:
                 _reportsStarts = true;
@@ -339,8 +345,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
         }
     }
 
-    private static string OutcomeOf(IReply reply) => reply switch
+    private string OutcomeOf(IReply reply) => reply switch
     {
+        DeletedList list => string.Join(" ", _checkpoints.Keys.Where(name => list.Deleted.Contains(Find(name))).DefaultIfEmpty("none")),
         QueryAnswer { Result: QueryResult.Read read } => string.Join(" ", read.Data.Select(data => Encoding.ASCII.GetString(data.Span))),
         MirroredList list => list.Gone is null ? $"all {list.LogEnds.Count}" : $"{list.LogEnds.Count} changed, {list.Gone.Count} gone",
         QueryAnswer { Result: QueryResult.Listed listed } => string.Join(" ", listed.Ids.Select(id => id.ToString()).Order(StringComparer.Ordinal).DefaultIfEmpty("nothing")),
@@ -351,6 +358,13 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
         Tracked tracked => $"Ok, from {tracked.Position} on; missed: {string.Join(", ", tracked.Missed.OrderBy(one => one.Position).Select(one => $"{one.Position} {one.Change.Id} {one.Change.Kind}").DefaultIfEmpty("nothing"))}",
         _ => reply.Status.ToString(),
     };
+
+    private string WritesOf(string name, string host)
+    {
+        var writes = _hosts.Running(host).Machine.Status().Incarnations.Single(held => held.Incarnation == Find(name)).Writes;
+        var seen = writes.LastWrite == 0 ? "none" : writes.SoleWriter == default ? "by several sessions" : "by one session";
+        return writes.KnownSince == 0 ? seen : $"{seen}, and earlier ones are unknown";
+    }
 
     private string StateOf(TranscriptHost host)
     {

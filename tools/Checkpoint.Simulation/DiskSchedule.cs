@@ -14,6 +14,7 @@ public sealed class DiskSchedule : ISchedule
 {
     private readonly DiskChecker _checker;
     private readonly SimStandbys _standbys;
+    private readonly SimMoves _moves;
     private readonly SimStores _stores;
     private readonly SimRandom _random;
     private (int Slot, int View, SortedDictionary<long, byte[]> Rows) _image = (0, 0, []);
@@ -29,6 +30,7 @@ public sealed class DiskSchedule : ISchedule
         World = new SimWorld(seed, profile) { Told = OnOutput };
         (_checker, _stores, _random) = (new DiskChecker(World), World.Stores!, World.Random);
         _standbys = new SimStandbys(World);
+        _moves = new SimMoves(World, _checker);
         _stores.Loaded = _checker.OnLoaded;
         _stores.Deleted = (slot, id) => _checker.OnAbsent(_checker.Checkpoints[id], $"disk {slot}");
         World.Started = host => host.Machine.Replicas.Applied = (replica, entry) => _checker.OnApplied(host, replica, entry);
@@ -52,6 +54,9 @@ public sealed class DiskSchedule : ISchedule
     /// <summary>How often a standby's own copy was compared with its checkpoint.</summary>
     public int CheckedCopies => _standbys.Checked;
 
+    /// <summary>How many writes to a moved checkpoint were refused.</summary>
+    public int MoveRefusals => _moves.Refusals;
+
     public int MergedCallbacks => _standbys.MergedCallbacks;
 
     /// <summary>With standbys, a few checkpoints get all the writes and none is deleted.</summary>
@@ -63,6 +68,8 @@ public sealed class DiskSchedule : ISchedule
     {
         World.At(300 * Millisecond, Work);
         World.At(900 * Millisecond, NextFault);
+        if (World.Profile is { Moves: true, FirstProtocol: >= ProtocolFor.MovedCheckpoints })
+            World.At(300 * Millisecond, _moves.Begin);
         World.RunUntil(World.Profile.FaultTime + Second);
         World.Heal();
         Array.ForEach(_stores.Disks, disk => disk.IsFull = false);
@@ -187,7 +194,8 @@ public sealed class DiskSchedule : ISchedule
             _ => new ContentOp.Set(section, data, AisTime.End),
         };
         var isSynchronous = checkpoint.State.Attributes.Flags.IsSynchronous();
-        var answered = Answered(checkpoint, () => isSynchronous ? checkpoint.SequenceOf[number] : 0);
+        var answered = _moves.OnWrite(checkpoint.State.Name)
+            + Answered(checkpoint, () => isSynchronous ? checkpoint.SequenceOf[number] : 0);
         Ask(host, new Change(number, checkpoint.State.Incarnation, new(_random.Guid()), number, op, deadline), reply =>
         {
             answered(reply);
@@ -269,7 +277,9 @@ public sealed class DiskSchedule : ISchedule
             disk.Redo.LosePower(_random);
         foreach (var checkpoint in Saved.Where(checkpoint => checkpoint.IsPromisedByKernel))
             checkpoint.Promised = 0;
-        if (!harms || _isHarmed || World.Profile.Hosts < 2)
+
+        // A harmed disk may have been the only one with the record of a move.
+        if (!harms || _isHarmed || World.Profile.Moves || World.Profile.Hosts < 2)
             return;
         _isHarmed = true;
 

@@ -3,7 +3,9 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using Checkpoint.Simulation;
 
-const string Usage = "Checkpoint.Simulation --schedules N --seed S --kind faulty|sliced|throwing|owners|names|actives|disks|journals|upgrades|remotes|transactions|firewalls|redis|sick|standbys|all [--transcript FILE]";
+const string Usage = "Checkpoint.Simulation --schedules N --seed S --kind "
+    + "faulty|sliced|throwing|owners|names|actives|disks|journals|upgrades|remotes|transactions|firewalls|redis|sick|standbys|moves|all"
+    + " [--transcript FILE]";
 
 using var stop = new CancellationTokenSource();
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);

@@ -45,6 +45,7 @@ build_seeded_tests() {
     <Compile Include="../Checkpoint.Tests/Protocol/Content/CollectionTests.cs" />
     <Compile Include="../Checkpoint.Tests/Stores/ChangeRowTests.cs" />
     <Compile Include="../Checkpoint.Tests/Mirrors/MirrorBucketTests.cs;../Checkpoint.Tests/Mirrors/MirrorMachineTests.cs" />
+    <Compile Include="../Checkpoint.Tests/Mirrors/PromotionRuleTests.cs" />
     <Compile Include="../Checkpoint.Tests/AkkaApplications/LeaseRuleTests.cs;../Checkpoint.Tests/AkkaApplications/LeaseWorld.cs" />
     <Compile Include="../Checkpoint.Tests/Caching/Interposed.cs;../Checkpoint.Tests/Seed.cs" />
     <ProjectReference Include="../src/Checkpoint.AkkaHosting/Checkpoint.AkkaHosting.csproj" />
@@ -77,7 +78,7 @@ simulated() { # NAME
     seeded) run_seeded_tests "$1" 'FullyQualifiedName!~Mirror&FullyQualifiedName!~LeaseRule'; return ;;
     akka) run_seeded_tests "$1" 'FullyQualifiedName~LeaseRule'; return ;;
     mirror) run_seeded_tests "$1" 'FullyQualifiedName~Mirror&Category!=Long' | grep . || run_seeded_tests "$1" 'FullyQualifiedName~Mirror'; return ;;
-    disks | journals | remotes | standbys) schedules=$((schedules * 8)) ;;
+    disks | journals | remotes | standbys | moves) schedules=$((schedules * 8)) ;;
   esac
   CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
     >"$results/$1.simulation" 2>&1 || status=$?

@@ -25,6 +25,6 @@ internal interface IMirrorFiles
 
     void Record(Promotion promotion);
 
-    /// <summary>Writes the checkpoints to a new export file.</summary>
+    /// <summary>Writes the checkpoints to a new export file, unless the earlier files have reached their bound.</summary>
     void Export(IReadOnlyList<SavedCheckpoint> checkpoints);
 }

@@ -23,8 +23,10 @@ internal sealed class MirrorMachine : IDisposable
     /// <summary>The parts that the store wants whole with their checkpoint's next change.</summary>
     private readonly Dictionary<IncarnationId, IReadOnlyList<int>> _rewrites = [];
 
-    /// <summary>The checkpoints whose saved state is in an export file, so that a save which keeps failing makes only one.</summary>
-    private readonly HashSet<IncarnationId> _exported = [];
+    /// <summary>
+    /// The checkpoints that need no export: the hosts have deleted them, or a save that failed afterwards has exported them already.
+    /// </summary>
+    private readonly HashSet<IncarnationId> _settled = [];
     private long _acknowledged;
     private int _arrived;
     private long _askedAt;
@@ -93,6 +95,14 @@ internal sealed class MirrorMachine : IDisposable
             Apply(entry.Key, entry.Value);
         return Head?.Step > _acknowledged && Head.Buckets == _arrived;
     }
+
+    /// <summary>The checkpoints that the next save would export because they are gone. The hosts may know that they were deleted.</summary>
+    public List<IncarnationId> FindGone() => HasSavedInJoin || Head is not { EndsRound: true }
+        ? []
+        : [.. _tables.Unsaved.Except(_settled).Where(id => Saved.Peek(id) is not null && _tables.Describe(id) is null)];
+
+    /// <summary>A host has recorded the deletion of these.</summary>
+    public void OnDeleted(IEnumerable<IncarnationId> deleted) => _settled.UnionWith(deleted);
 
     /// <summary>Call it after each whole step. It saves if a round is complete.</summary>
     /// <exception cref="IOException">The disk has failed. The join can go on, and the next round tries again.</exception>
@@ -175,10 +185,10 @@ internal sealed class MirrorMachine : IDisposable
     {
         if (HasSavedInJoin)
             return;
-        var lost = _tables.Unsaved.Except(_exported).Select(Saved.Peek).OfType<SavedCheckpoint>().Where(IsLost).ToList();
+        var lost = _tables.Unsaved.Except(_settled).Select(Saved.Peek).OfType<SavedCheckpoint>().Where(IsLost).ToList();
         if (lost.Count > 0)
             _files.Export(lost);
-        _exported.UnionWith(lost.Select(checkpoint => checkpoint.State.Incarnation));
+        _settled.UnionWith(lost.Select(checkpoint => checkpoint.State.Incarnation));
     }
 
     private bool IsLost(SavedCheckpoint saved)
@@ -216,7 +226,7 @@ internal sealed class MirrorMachine : IDisposable
         }
 
         _tables.OnSaved();
-        _exported.Clear();
+        _settled.Clear();
         Saved.Apply(changed, deleted);
     }
 

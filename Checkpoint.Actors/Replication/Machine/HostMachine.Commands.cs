@@ -104,6 +104,9 @@ public sealed partial class HostMachine
             case ListMirrored list:
                 _context.Reply(caller, ListMirrored(list));
                 break;
+            case ListDeleted list:
+                _context.Reply(caller, new DeletedList(list.Number, [.. list.Candidates.Where(_deletions.Contains)]));
+                break;
             case GetLive live:
                 Live(live, caller);
                 break;

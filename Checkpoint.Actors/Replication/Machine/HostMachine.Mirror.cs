@@ -6,6 +6,9 @@ namespace Checkpoint.Actors.Replication;
 /// <content>What a sender needs of its host, and what the host knows of mirrors.</content>
 public sealed partial class HostMachine
 {
+    private readonly MovedCheckpoints _moved;
+    private readonly RecordedDeletions _deletions;
+
     private static bool IsMirrored(Replica? replica) =>
         replica is { IsSaved: true, IsJournal: false, State.Unlinked: false } && ServiceCheckpoints.TreatmentOf(replica.Name).IsMirrored;
 
@@ -24,7 +27,21 @@ public sealed partial class HostMachine
         return new MirroredList(list.Number, ends, changed?.Except(ends.Keys).ToList());
     }
 
+    private ContentResult? MoveRefusal(Replica replica, ContentOp op) =>
+        Protocol >= ProtocolFor.MovedCheckpoints ? _moved.Refusal(replica, op, _recovery.IsRecovering) : null;
+
+    /// <summary>The cluster's own record of a promotion outlasts whatever the mirror reports later.</summary>
     private List<MirrorReport> MirrorReports()
+    {
+        var reports = WrittenReports();
+        if (_moved.Mirror is not { } promoted)
+            return reports;
+        if (!reports.Exists(report => report.Name == promoted))
+            reports.Add(new(promoted, MirrorState.Promoted, "", "", HasRound: true, Lag: 0, LagMax: 0));
+        return reports.ConvertAll(report => report with { HasMoved = report.Name == promoted });
+    }
+
+    private List<MirrorReport> WrittenReports()
     {
         List<MirrorReport> reports = [];
         var replica = _replicas.Named(MirrorReport.Checkpoint).LastOrDefault(named => !named.State.Unlinked);

@@ -95,7 +95,9 @@ public sealed partial class HostMachine
         _requests = new Requests(_context);
         _limitRefusals = new LimitRefusals(_context, _keeper, _replicas);
         _missedChanges = new MissedChangesAlarms(_context, _replicas);
-        _executor = new ChangeExecutor(_context, _keeper, _heartbeats, _replicas, _quota, _limitRefusals);
+        _moved = new MovedCheckpoints(_replicas);
+        _deletions = new RecordedDeletions(_replicas);
+        _executor = new ChangeExecutor(_context, _keeper, _heartbeats, _replicas, _quota, _limitRefusals) { MoveRefusal = MoveRefusal };
         _changes = new Changes(_context, _keeper, _heartbeats, _replicas, _recovery, _requests, _executor);
         _queries = new Queries(_context, _keeper, _heartbeats, _replicas, _recovery, _requests);
         _tracking = new Tracking(_context, _replicas, _recovery);
@@ -304,6 +306,7 @@ public sealed partial class HostMachine
         _replicas.Stopped = _queries.OnStopped;
         _replicas.Gone = replica =>
         {
+            _deletions.OnGone(replica);
             _executor.OnGone(replica);
             _changes.OnGone(replica);
             _queries.OnGone(replica);
@@ -443,6 +446,7 @@ public sealed partial class HostMachine
         _context.View = view.Number;
         _early.Clear();
         _gossip.OnAdopted(view);
+        _moved.OnAdopted();
         ResetHealth(view);
         _shown?.HideAll();
         _recovery.OnAdopted(view);

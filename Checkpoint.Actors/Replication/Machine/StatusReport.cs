@@ -85,6 +85,7 @@ internal static class StatusReport
         {
             Level = state.Level,
             WrittenAt = replica.WrittenAt,
+            Writes = replica.IsFull ? replica.Writes : WriteHistory.Unknown,
             LimitsAtCreation = state.Raised is null ? null : LimitSet.Of(state.Attributes),
             HasHadTags = replica.Table?.HasHadTags() == true,
             NeedsExportVersion3 = replica.Table?.ExportVersion3Count > 0,

@@ -99,6 +99,9 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>When this host last got a write of a program for it, by the machine's clock; 0 if it has got none.</summary>
     public long WrittenAt { get; set; }
 
+    /// <summary>It is valid while the replica is full.</summary>
+    public WriteHistory Writes { get; set; } = WriteHistory.Unknown;
+
     /// <summary>Everything up to here is known to be stable. Above <see cref="Mark"/> while a large update is applied in slices.</summary>
     public long StableTo
     {

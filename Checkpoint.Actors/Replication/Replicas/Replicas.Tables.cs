@@ -14,6 +14,7 @@ internal sealed partial class Replicas
     /// <summary>A table comes into being; where it cannot, the replica is set aside.</summary>
     public void Hold(Replica replica, Func<SectionTable> make)
     {
+        replica.Writes = replica.Writes with { KnownSince = context.Wall };
         try
         {
             replica.Hold(make());
@@ -41,6 +42,7 @@ internal sealed partial class Replicas
         replica.Log.Reset(sequence);
         replica.Stage = ReplicaStage.Full;
         replica.Hold(table);
+        replica.Writes = new(KnownSince: context.Wall, 0, default);
         SaverOf(replica)?.OnChanged(replica);
         _isStale = true;
     }

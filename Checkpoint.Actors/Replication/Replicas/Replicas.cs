@@ -105,6 +105,15 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         return named;
     }
 
+    /// <summary>The newest linked incarnation of a name. An idle replica stays so, and only its content may be looked at.</summary>
+    public Replica? Linked(CheckpointName name)
+    {
+        var replica = _byName.GetValueOrDefault(name);
+        while (replica is { State.Unlinked: true })
+            replica = replica.Namesake;
+        return replica;
+    }
+
     public Replica Add(IncarnationState state)
     {
         var replica = AddIdle(state);
@@ -149,7 +158,13 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         replica.Append(entry);
         Changed?.Add(replica.Id);
         if (entry.Body is LogBody.Content { Writer: var writer } && writer != default)
+        {
             replica.WrittenAt = context.Now;
+            replica.Writes = replica.Writes.After(writer, entry.Time);
+        }
+
+        if (entry.Body is LogBody.Created)
+            replica.Writes = WriteHistory.Unwritten;
         if (replica.Mark < replica.StableTo)
             context.Jobs.KeepPace(WorkOf(replica, entry));
         if (entry.Body is LogBody.Noted noted)

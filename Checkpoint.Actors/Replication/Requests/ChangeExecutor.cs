@@ -23,6 +23,9 @@ internal sealed class ChangeExecutor(
     private readonly HashSet<Replica> _waited = [];
     private long _pruneAt;
 
+    /// <summary>Says why a write is refused although its checkpoint may be sound; null if it is not.</summary>
+    public required Func<Replica, ContentOp, ContentResult?> MoveRefusal { get; init; }
+
     /// <summary>No change waits for its turn.</summary>
     public bool IsEmpty => _waited.Count == 0;
 
@@ -95,6 +98,8 @@ internal sealed class ChangeExecutor(
             replica.Orderer?.ExpireIfBehind();
         if (replica.IsSetAside)
             return (SetAsideText.Result(replica), 0);
+        if (MoveRefusal(replica, change.Op) is { } moved)
+            return (moved, 0);
         if (PastExpirations.Judge(change.Op, change.Past, context.Wall) is not { } op)
             return (new(AisStatus.InvalidParam, "the expiration time is past"), 0);
         if (replica.LacksActive && !change.NeedsNoActive)

@@ -131,6 +131,12 @@ internal static class SessionSamples
         new ScanLocal(3, 0),
         new ReportMissedChanges(Name, MissedChangesCause.CheckpointLost),
         new MirrorProtocol.GetPreparation(),
+        new MirrorProtocol.RecordMove(new(Guid.AllBitsSet, [new("n*")])),
+        new MirrorProtocol.UndoMove(),
+        new MirrorProtocol.BeginPromotion(new(Guid.AllBitsSet, null), [Session]),
+        new MirrorProtocol.GetImporters(),
+        new MirrorProtocol.GetWrites(Name),
+        new MirrorProtocol.FindDeletions([new(Guid.AllBitsSet)]),
     ];
 
     private static IEnumerable<Result> Results() =>
@@ -172,5 +178,8 @@ internal static class SessionSamples
         new MirrorProtocol.NodeMirrors(Guid.AllBitsSet, 5, 6, [new("far", MirrorState.Copying, "d", "a", true, 7, 8)]),
         new MirrorProtocol.MirrorStatus(new("far", MirrorState.Promoted, "d", "a", true, 7, 8), Guid.AllBitsSet, 1, 2, 3, 4, ["f"]),
         new MirrorProtocol.PromotionPrepared(new("a:1", 1), 2, 3),
+        new MirrorProtocol.KnownImporters([Session]),
+        new MirrorProtocol.CheckpointWrites(new(1, 2, Session)),
+        new MirrorProtocol.KnownDeletions([new(Guid.AllBitsSet)]),
     ];
 }

@@ -101,16 +101,17 @@ public static class MirrorCommand
     private static Command Forget(CommandTree tree)
     {
         var name = new Argument<string>("MIRROR") { Description = "Its name, as 'checkpoint status' shows it" };
-        var command = new Command("forget", "Make the hosts stop missing a mirror that is gone; its copy stays") { name };
+        var command = new Command("forget", "Forget a stopped mirror, and take writes again to what it has moved; its copy stays") { name };
         tree.SetAction(command, async (invocation, parsed, cancel) =>
         {
             var mirror = parsed.GetRequiredValue(name);
             await using var link = await invocation.ConnectAsync(cancel);
-            await MirrorRecord.DeleteAsync(link, mirror, invocation.Terminal.Clock, cancel);
+            var released = await MirrorRecord.DeleteAsync(link, mirror, invocation.Terminal.Clock, cancel);
+            var writable = released > 0 ? $", and take writes to its {released} moved checkpoints again" : "";
             if (invocation.Json)
                 JsonOutput.Document(invocation.Terminal, new(mirror), CommandShapes.Default.ForgetJson);
             else
-                invocation.Terminal.Out.WriteLine($"the hosts have forgotten the mirror {mirror}");
+                invocation.Terminal.Out.WriteLine($"the hosts have forgotten the mirror {mirror}{writable}");
         });
         return command;
     }

@@ -44,6 +44,8 @@ public sealed class HostLink : IAsyncDisposable
 
     public bool IsMirror => _welcome.Host == MirrorProtocol.NoHost;
 
+    internal SessionId Session => _welcome.Session;
+
     /// <summary>Whether it is at a socket of this machine.</summary>
     public bool IsLocal => _place is SocketCandidate;
 

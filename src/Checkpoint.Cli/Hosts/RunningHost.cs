@@ -12,7 +12,7 @@ public static class RunningHost
     private const long LossIsNewsFor = 24 * 3600 * AisTime.NanosecondsPerSecond;
 
     private const string LossAdvice = "restore them with 'checkpoint import FILE NAME...' if you have an export. "
-        + "A mirror keeps one for seven days, and 'checkpoint mirror status' there names it. "
+        + "A mirror keeps one, and 'checkpoint mirror status' there names it. "
         + "Stop hosts one at a time. This finding ends after 24 hours";
 
     /// <returns>Null when none answers.</returns>

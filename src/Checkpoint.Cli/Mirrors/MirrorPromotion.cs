@@ -21,10 +21,10 @@ internal sealed record PromotionChoices(bool IsForced, bool IsSure, bool Replace
 /// <summary>
 /// Moves a mirror's copy into a running cluster.
 /// <code>
-///   check the target --> a last round ------------> the mirror stops for good --> import --> no write since that round
-///          `--after an interruption: no write since that round------------------------^
+///   check the target --> the first site refuses writes --> a last round --> the mirror stops for good --> import --> no later write
+///          `--after an interruption: no write since that round-----------------------^
 /// </code>
-/// A forced promotion leaves out the steps that ask the first site.
+/// A forced promotion leaves out the steps that ask the first site. The mirror tells that site of the move whenever it reaches it.
 /// </summary>
 internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, HostLink target, PromotionChoices choices)
 {
@@ -33,6 +33,7 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
 
     private readonly PromotionTarget _target = new(target, mirror, invocation.Terminal.Clock);
     private readonly NamePatterns _names = new(choices.Names);
+    private EarlierAttempts? _earlier;
     private int _checkpoints;
     private List<CheckpointName> _unnamed = [];
 
@@ -54,8 +55,10 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
             throw CliFailure.Refused(
                 AisStatus.BadOperation, $"the mirror {mirror.HostName} has been promoted already", "'checkpoint export' can still read its copy");
         var backup = ChooseBackup(isResumed);
-        var source = choices.IsForced ? null : new PromotionSource(mirror, Clock, Say) { Names = _names.Parsed };
-        status = await BeginAsync(status, source, backup, cancel);
+        _earlier = isResumed ? new(status.PromotedAt, await RecallImportersAsync(cancel)) : null;
+        var move = new Move((await target.AskAsync<NodeMirrors>(new GetMirrors(), cancel)).Cluster, _names.Parsed);
+        var source = choices.IsForced ? null : new PromotionSource(mirror, move, Clock, Say);
+        status = await BeginAsync(status, move, source, backup, cancel);
 
         var (importer, notes) = await FinishAsync(status, backup, cancel);
         if (isResumed && choices.Replaces)
@@ -96,13 +99,17 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         }
     }
 
-    private async Task<MirrorStatus> BeginAsync(MirrorStatus status, PromotionSource? source, string backup, CancellationToken cancel)
+    private async Task<IReadOnlyList<SessionId>> RecallImportersAsync(CancellationToken cancel) =>
+        await SiteMoves.AreKnownAsync(mirror, cancel) ? (await mirror.AskAsync<KnownImporters>(new GetImporters(), cancel)).Sessions : [];
+
+    private async Task<MirrorStatus> BeginAsync(
+        MirrorStatus status, Move move, PromotionSource? source, string backup, CancellationToken cancel)
     {
         var all = await mirror.ListCurrentAsync(cancel);
         foreach (var pattern in _names.RequireIn(all.Select(row => row.Name)))
             Say($"note: no checkpoint of the mirror matches {pattern}");
-        var replaced = await CheckTargetAsync(status, cancel);
-        if (replaced.Count > 0)
+        var plan = await CheckTargetAsync(status, cancel);
+        if (plan.Replaced.Count > 0)
             ReplacedBackup.Check(backup);
         await CheckClockAsync(cancel);
         if (choices is { IsForced: true, IsSure: false })
@@ -110,8 +117,26 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
                 ExitCode.Usage,
                 $"nothing was done. The writes after {MirrorView.TimeOf(status)} would be lost; {status.Report.Text}",
                 "make sure that the first site is switched off and stays so, and add --yes");
-        if (source is not null)
-            await (status.Report.State == MirrorState.Promoting ? source.ResumeAsync(status, cancel) : source.DrainAsync(cancel));
+        var begin = new BeginPromotion(move, await _target.SessionsForAsync(plan.Arriving, cancel));
+        if (source is null)
+            return await StopMirrorAsync(begin, cancel);
+        try
+        {
+            await source.StopWritesAsync(status, cancel);
+            return await StopMirrorAsync(begin, cancel);
+        }
+        catch
+        {
+            await source.AbandonAsync();
+            throw;
+        }
+    }
+
+    private async Task<MirrorStatus> StopMirrorAsync(BeginPromotion begin, CancellationToken cancel)
+    {
+        if (await SiteMoves.AreKnownAsync(mirror, cancel))
+            return await mirror.AskAsync<MirrorStatus>(begin, cancel);
+        Say("note: the mirror runs 0.9, so it cannot make the first site refuse writes");
         return await mirror.AskAsync<MirrorStatus>(new RecordPromotion(IsDone: false), cancel);
     }
 
@@ -125,14 +150,18 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         Say($"note: {lead}");
     }
 
-    private Task<List<SessionProtocol.CheckpointRow>> CheckTargetAsync(MirrorStatus status, CancellationToken cancel) =>
-        _target.CheckAsync(status, choices, cancel);
+    private Task<TargetPlan> CheckTargetAsync(MirrorStatus status, CancellationToken cancel) =>
+        _target.CheckAsync(status, choices, _earlier, cancel);
 
     private async Task<(CheckpointImporter Importer, List<string> Notes)> ImportAsync(MirrorStatus status, string backup, CancellationToken cancel)
     {
         // The last round may have brought further names.
-        var replaced = (await CheckTargetAsync(status, cancel)).Select(row => row.Name).ToHashSet();
+        var changes = await CheckTargetAsync(status, cancel);
+        var replaced = changes.Replaced;
         var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(target, replaced, backup, invocation, cancel) : [];
+        if (changes.Obsolete.Count > 0)
+            notes.Add($"the mirrored cluster no longer has these, so they are deleted here too: {PromotionTarget.Names(changes.Obsolete)}");
+        await _target.ClearAsync(changes, cancel);
         var export = new MirrorExport(invocation, mirror, _names);
         IReadOnlyList<PlannedCheckpoint> plan = [];
         await export.ReadAsync(file => Task.Run(() => plan = ImportPlan.Of(file), cancel), cancel);

@@ -4,11 +4,12 @@ using static Checkpoint.Protocol.MirrorProtocol;
 
 namespace Checkpoint.Cli.Mirrors;
 
-/// <summary>The last report of a mirror, which the hosts keep so that they can miss it.</summary>
+/// <summary>What the hosts keep of a mirror: its last report, so that they can miss it, and what its promotion has moved.</summary>
 internal static class MirrorRecord
 {
+    /// <returns>The number of checkpoints that take writes again.</returns>
     /// <exception cref="CliFailure">The cluster has no such mirror, or the mirror still reports.</exception>
-    public static async Task DeleteAsync(HostLink link, string name, TimeProvider clock, CancellationToken cancel)
+    public static async Task<int> DeleteAsync(HostLink link, string name, TimeProvider clock, CancellationToken cancel)
     {
         if (link.IsMirror)
             throw new CliFailure(
@@ -17,11 +18,22 @@ internal static class MirrorRecord
         if (!mirrors.Rows.Any(report => report.Name == name))
             throw CliFailure.Refused(AisStatus.NotExist, $"this cluster has no mirror {name}", "'checkpoint status' shows its mirrors");
 
-        var reports = await link.CallAsync(client => client.OpenAsync(MirrorReport.Checkpoint, cancel: cancel), cancel);
-        var last = await link.CallAsync(_ => reports.ReadSectionAsync(name, cancel: cancel), cancel);
+        await DeleteReportAsync(link, name, mirrors.Now, clock, cancel);
+        var moved = await SiteMoves.FindAsync(link, move => move.Mirror == name, cancel);
+        await SiteMoves.ReleaseAsync(link, moved, cancel);
+        return moved.Count;
+    }
+
+    /// <summary>After an interruption, or after <c>drain</c>, only the moves are left.</summary>
+    private static async Task DeleteReportAsync(HostLink link, string name, long now, TimeProvider clock, CancellationToken cancel)
+    {
+        if (await link.CallAsync(client => client.TryOpenAsync(MirrorReport.Checkpoint, cancel: cancel), cancel) is not { } reports)
+            return;
+        if (await link.CallAsync(_ => reports.TryReadSectionAsync(name, cancel: cancel), cancel) is not { } last)
+            return;
 
         // A mirror that runs writes another report within that time, and the deletion then fails.
-        var age = AisTime.ToUtc(mirrors.Now) - last.LastUpdate;
+        var age = AisTime.ToUtc(now) - last.LastUpdate;
         if (age < MirrorReport.AgeMax)
             await Task.Delay(age > TimeSpan.Zero ? MirrorReport.AgeMax - age : MirrorReport.AgeMax, clock, cancel);
         var isDeleted = await link.CallAsync(_ => reports.TryDeleteSectionAsync(name, last.Position, cancel), cancel);

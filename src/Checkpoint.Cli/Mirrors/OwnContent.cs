@@ -11,11 +11,12 @@ namespace Checkpoint.Cli.Mirrors;
 internal sealed class OwnContent(HostLink mirror, HostLink target)
 {
     /// <param name="copy">The mirror's checkpoint of a name that the target has too.</param>
-    public async Task<bool> IsNewerThanAsync(CheckpointRow copy, CancellationToken cancel)
+    /// <param name="writes">Of the target's checkpoint. Its sections tell of earlier writes too, but of no deletion.</param>
+    public async Task<bool> IsNewerThanAsync(CheckpointRow copy, WriteHistory writes, CancellationToken cancel)
     {
         var copiedAt = await CreationTimeAsync(copy, cancel);
         var detail = await target.CallAsync(client => client.ShowAsync(copy.Name, cancel), cancel);
-        return detail.CreationTimestamp > copiedAt || await LastWriteAsync(detail, cancel) > copiedAt;
+        return detail.CreationTimestamp > copiedAt || writes.LastWrite > copiedAt || await LastWriteAsync(detail, cancel) > copiedAt;
     }
 
     /// <summary>A mirror tells it only in the head of a snapshot.</summary>

@@ -10,13 +10,14 @@ internal enum LaterWrites
     None,
     Unknown,
 
-    /// <summary>A program has written, or has a mirrored checkpoint open.</summary>
+    /// <summary>A program has written a checkpoint that was created too late to be recorded as moved.</summary>
     Found,
 }
 
-/// <summary>The first site in a planned promotion. It is reached through the mirror, and goes on serving.</summary>
+/// <summary>The first site in a planned promotion. It is reached through the mirror.</summary>
+/// <param name="move">Programs may go on using the other checkpoints.</param>
 /// <param name="say">Shows the progress.</param>
-internal sealed class PromotionSource(HostLink mirror, TimeProvider clock, Action<string> say)
+internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider clock, Action<string> say)
 {
     private const string ForceAdvice = "if that site is lost and stays off, add --force";
 
@@ -27,16 +28,86 @@ internal sealed class PromotionSource(HostLink mirror, TimeProvider clock, Actio
     private static readonly TimeSpan TroubleMax = TimeSpan.FromSeconds(30);
 
     private PromotionPrepared? _prepared;
+    private bool _mayHaveMoved;
 
-    /// <summary>The checkpoints that move; null for all. Programs may go on using the others.</summary>
-    public IReadOnlyList<NamePattern>? Names { get; init; }
-
-    /// <summary>The number of checkpoints with the level memory, after <see cref="DrainAsync"/>.</summary>
+    /// <summary>The number of checkpoints with the level memory, after <see cref="StopWritesAsync"/>.</summary>
     public int NotMirrored => _prepared!.NotMirrored;
 
-    /// <summary>Ends when the mirror has saved every write that was acknowledged before this call.</summary>
+    /// <summary>Ends when the first site refuses writes to the moved checkpoints, and the mirror has all earlier ones.</summary>
     /// <exception cref="CliFailure">A program has a mirrored checkpoint open, or the site does not answer.</exception>
-    public async Task DrainAsync(CancellationToken cancel)
+    public async Task StopWritesAsync(MirrorStatus status, CancellationToken cancel)
+    {
+        if (!await SiteMoves.AreKnownAsync(mirror, cancel))
+            throw TooOld("a mirror of 0.9 cannot make the first site refuse writes to the moved checkpoints");
+        var isResumed = status.Report.State == MirrorState.Promoting;
+
+        // The first pass keeps a promotion that must fail from stopping any program, and brings the mirror the newest names.
+        await CatchUpAsync();
+        await RecordMoveAsync(cancel);
+        await CatchUpAsync();
+
+        Task CatchUpAsync() => isResumed ? ResumeAsync(status, cancel) : DrainAsync(cancel);
+    }
+
+    /// <summary>Lets the first site take writes again after a failure, unless the mirror has stopped following.</summary>
+    public async Task AbandonAsync()
+    {
+        try
+        {
+            if (_mayHaveMoved)
+                await mirror.AskAsync<MirrorStatus>(new UndoMove(), CancellationToken.None);
+        }
+        catch (Exception failure) when (failure is CheckpointException or CliFailure)
+        {
+            say($"the first site may refuse writes now ({failure.Message}). Repeat this command, "
+                + $"or stop the mirror and run 'checkpoint mirror forget {mirror.HostName}' there");
+        }
+    }
+
+    /// <summary>A program at the first site can still create a checkpoint and write to it, so that site is asked again.</summary>
+    /// <param name="notes">Gets what the user should know of the answer.</param>
+    public async Task<LaterWrites> FindLaterWritesAsync(List<string> notes, CancellationToken cancel)
+    {
+        try
+        {
+            var present = await PrepareAsync(allowsOpen: true, cancel);
+            if (present.Host == _prepared!.Host)
+                return present.WrittenAt > _prepared.WrittenAt ? LaterWrites.Found : LaterWrites.None;
+            notes.Add("a host of the first site has stopped or restarted meanwhile, so it is unknown whether programs have written there");
+            return LaterWrites.Unknown;
+        }
+        catch (CheckpointException refused)
+        {
+            notes.Add($"the first cluster no longer answers, so it is unknown whether programs have written there: {refused.Reason}");
+            return LaterWrites.Unknown;
+        }
+    }
+
+    private static CliFailure TooOld(string why) => CliFailure.Refused(
+        AisStatus.NotSupported,
+        $"nothing was done: {why}",
+        $"upgrade the mirror and the first site's hosts, and run 'checkpoint upgrade' there. Or, {ForceAdvice}");
+
+    private async Task RecordMoveAsync(CancellationToken cancel)
+    {
+        _mayHaveMoved = true;
+        try
+        {
+            await mirror.AskAsync<MirrorStatus>(new RecordMove(move), cancel);
+        }
+        catch (CheckpointException refused)
+        {
+            throw refused.Status == AisStatus.NotSupported
+                ? TooOld(refused.Reason)
+                : CliFailure.Refused(
+                    refused.Status,
+                    $"nothing was done. The first site has not recorded the move: {refused.Reason}",
+                    "'checkpoint status' there shows its alarms");
+        }
+    }
+
+    /// <summary>Ends when the mirror has saved every write that was acknowledged before this call.</summary>
+    private async Task DrainAsync(CancellationToken cancel)
     {
         _prepared = await RequirePreparedAsync(cancel);
         await WaitForLastRoundAsync(cancel);
@@ -46,7 +117,7 @@ internal sealed class PromotionSource(HostLink mirror, TimeProvider clock, Actio
     /// After an interruption the mirror no longer follows, so the first site must have had no write since its last round.
     /// </summary>
     /// <exception cref="CliFailure">It may have had one, a program has a mirrored checkpoint open, or the site does not answer.</exception>
-    public async Task ResumeAsync(MirrorStatus status, CancellationToken cancel)
+    private async Task ResumeAsync(MirrorStatus status, CancellationToken cancel)
     {
         var present = await RequirePreparedAsync(cancel);
         _prepared = await RecallAsync(cancel);
@@ -62,35 +133,11 @@ internal sealed class PromotionSource(HostLink mirror, TimeProvider clock, Actio
                 + "Only if nobody uses this site yet, --force goes on without these writes");
     }
 
-    /// <summary>Nothing keeps a program from starting at the first site after <see cref="DrainAsync"/>, so it is asked again.</summary>
-    /// <param name="notes">Gets what the user should know of the answer.</param>
-    public async Task<LaterWrites> FindLaterWritesAsync(List<string> notes, CancellationToken cancel)
-    {
-        try
-        {
-            var present = await PrepareAsync(cancel);
-            if (present.Host == _prepared!.Host)
-                return present.WrittenAt > _prepared.WrittenAt ? LaterWrites.Found : LaterWrites.None;
-            notes.Add("a host of the first site has stopped or restarted meanwhile, so it is unknown whether programs have written there");
-            return LaterWrites.Unknown;
-        }
-        catch (CheckpointException refused) when (refused.Status == AisStatus.Busy)
-        {
-            notes.Add($"at the first site, {refused.Reason}");
-            return LaterWrites.Found;
-        }
-        catch (CheckpointException refused)
-        {
-            notes.Add($"the first cluster no longer answers, so it is unknown whether programs have written there: {refused.Reason}");
-            return LaterWrites.Unknown;
-        }
-    }
-
     private async Task<PromotionPrepared> RequirePreparedAsync(CancellationToken cancel)
     {
         try
         {
-            return await PrepareAsync(cancel);
+            return await PrepareAsync(allowsOpen: false, cancel);
         }
         catch (CheckpointException refused)
         {
@@ -115,8 +162,8 @@ internal sealed class PromotionSource(HostLink mirror, TimeProvider clock, Actio
         }
     }
 
-    private Task<PromotionPrepared> PrepareAsync(CancellationToken cancel) =>
-        mirror.CallAsync(client => client.Calls.CallAsync<PromotionPrepared>(new PreparePromotion { Names = Names }, cancel), cancel);
+    private Task<PromotionPrepared> PrepareAsync(bool allowsOpen, CancellationToken cancel) =>
+        mirror.AskAsync<PromotionPrepared>(new PreparePromotion { Names = move.Names, AllowsOpen = allowsOpen }, cancel);
 
     /// <summary>A lag below the time of this wait shows a saved round that began after it.</summary>
     private async Task WaitForLastRoundAsync(CancellationToken cancel)

@@ -7,6 +7,12 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Cli.Mirrors;
 
+/// <summary>What a promotion changes at its target before the import.</summary>
+/// <param name="Replaced">The checkpoints that have to be deleted.</param>
+/// <param name="Obsolete">Those of them that had moved to the mirrored cluster, and were deleted there.</param>
+/// <param name="Arriving">The names that must take writes from now on.</param>
+internal sealed record TargetPlan(HashSet<CheckpointName> Replaced, List<CheckpointName> Obsolete, HashSet<CheckpointName> Arriving);
+
 /// <summary>The cluster that is to get a mirror's copy.</summary>
 internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimeProvider clock)
 {
@@ -29,21 +35,22 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
             : null;
     }
 
-    /// <returns>The checkpoints that have to be deleted first.</returns>
+    /// <param name="earlier">Null in the first attempt.</param>
     /// <exception cref="CliFailure">It cannot take the copy.</exception>
-    public async Task<List<CheckpointRow>> CheckAsync(MirrorStatus mirror, PromotionChoices choices, CancellationToken cancel)
+    public async Task<TargetPlan> CheckAsync(
+        MirrorStatus mirror, PromotionChoices choices, EarlierAttempts? earlier, CancellationToken cancel)
     {
         await CheckClusterAsync(mirror, cancel);
         var names = new NamePatterns(choices.Names);
         var copies = await mirrorLink.ListCurrentAsync(cancel);
         var wanted = copies.FindAll(row => names.Match(row.Name));
         var all = await link.ListCurrentAsync(cancel);
-        var present = all.IntersectBy(wanted.Select(row => row.Name), row => row.Name).ToList();
-        var foreign = await ForeignAsync(present, mirror.PromotedAt, cancel);
-        if (choices.Names.Length == 0)
-            await RequireNoOwnContentAsync(wanted.IntersectBy(foreign, row => row.Name), cancel);
-        if (foreign.Count > 0 && !choices.Replaces)
-            throw CliFailure.Refused(AisStatus.Exist, $"the target has content in {Names(foreign)}", "add --replace, which saves it to a file first");
+        var returning = (await SiteMoves.FindAsync(link, move => move.Target == mirror.Cluster, cancel)).FindAll(names.Match);
+
+        // After a forced promotion, a checkpoint may be absent only because the mirror had not got it yet.
+        var obsolete = all.IntersectBy(choices.IsForced ? [] : returning.Except(wanted.Select(row => row.Name)), row => row.Name).ToList();
+        var present = all.IntersectBy(wanted.Select(row => row.Name), row => row.Name).Concat(obsolete).ToList();
+        await new TargetContent(link, mirrorLink, choices, earlier).RequireReplaceableAsync(present, wanted, cancel);
         var open = await OpenCheckpoints.FindAsync(link, present.Select(row => row.Name), clock, cancel);
         if (open.Count > 0)
             throw CliFailure.Refused(AisStatus.Busy, $"programs have these open at the target: {Names(open)}", "stop them, and the Redis clients");
@@ -52,7 +59,29 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         var copy = await mirrorLink.AskAsync<NodeStatus>(new GetNodeStatus(), cancel);
         await RequireCountAsync(all.Count - present.Count + wanted.Count, cancel);
         RequireMemory(status, needed: ShareOf(copy.BytesUsed, wanted, copies), freed: ShareOf(status.BytesUsed, present, all));
-        return present;
+        HashSet<CheckpointName> arriving = [.. wanted.Select(row => row.Name), .. returning];
+        return new([.. present.Select(row => row.Name)], obsolete.ConvertAll(row => row.Name), arriving);
+    }
+
+    /// <summary>Call it after the backup. The cluster then takes writes to the arriving names, even if they had moved away.</summary>
+    public async Task ClearAsync(TargetPlan plan, CancellationToken cancel)
+    {
+        foreach (var name in plan.Obsolete)
+            await (await link.ForAsync(name, cancel)).CallAsync(client => client.UnlinkAsync(name, cancel), cancel);
+
+        // Nothing can have moved away from a cluster without a mirror.
+        var own = await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel);
+        if (own.Rows.Count > 0 && await SiteMoves.AreKnownAsync(link, cancel))
+            await SiteMoves.ReleaseAsync(link, plan.Arriving, cancel);
+    }
+
+    /// <summary>The sessions through which an import writes these names.</summary>
+    public async Task<List<SessionId>> SessionsForAsync(IEnumerable<CheckpointName> names, CancellationToken cancel)
+    {
+        HashSet<SessionId> sessions = [link.Session];
+        foreach (var name in names)
+            sessions.Add((await link.ForAsync(name, cancel)).Session);
+        return [.. sessions];
     }
 
     /// <summary>
@@ -100,27 +129,6 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         }
     }
 
-    /// <summary>Two sites that mirror each other both have the names that have ever moved between them.</summary>
-    private async Task RequireNoOwnContentAsync(IEnumerable<CheckpointRow> copies, CancellationToken cancel)
-    {
-        var content = new OwnContent(mirrorLink, link);
-        List<CheckpointName> own = [];
-        foreach (var copy in copies)
-        {
-            if (await content.IsNewerThanAsync(copy, cancel))
-                own.Add(copy.Name);
-        }
-
-        if (own.Count > 0)
-        {
-            throw CliFailure.Refused(
-                AisStatus.Exist,
-                $"the target has content of its own in {Names(own)}, of which the mirror may have only a stale copy; nothing was done",
-                "name all that the mirrored cluster has served, or '*' if that is everything: checkpoint mirror promote NAME... --replace. "
-                + "A mirror is promoted only once");
-        }
-    }
-
     private async Task CheckClusterAsync(MirrorStatus mirror, CancellationToken cancel)
     {
         const string NameOne = "name a host of the second site with --socket or --host, and the mirror with --data";
@@ -137,19 +145,5 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
                 $"the target's clock is {behind.TotalSeconds:0} s before the mirror's round, so fencing numbers would fall",
                 "set its clock. If the first site's was wrong, wait that long, or export from the mirror and import");
         await Task.Delay(behind, clock, cancel);
-    }
-
-    /// <returns>Those with content, but for what an interrupted promotion has made.</returns>
-    private async Task<List<CheckpointName>> ForeignAsync(List<CheckpointRow> present, long promotedAt, CancellationToken cancel)
-    {
-        List<CheckpointName> foreign = [];
-        foreach (var row in present.Where(row => row.Sections > 1 || row.UsedSize > 0))
-        {
-            var detail = promotedAt == 0 ? null : await link.CallAsync(client => client.ShowAsync(row.Name, cancel), cancel);
-            if (detail is null || detail.CreationTimestamp < promotedAt)
-                foreign.Add(row.Name);
-        }
-
-        return foreign;
     }
 }

@@ -90,7 +90,10 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>A mirror has an export of content that the cluster has lost, deleted or restored. The host serves.</summary>
     internal const string MirrorKept = "mirror-kept";
 
-    /// <summary>Another cluster goes on with a mirror's content. The host serves, so that a mistaken promotion does not stop it.</summary>
+    /// <summary>A mirror's exports have reached their bound, so it would not keep what the cluster loses next. The host serves.</summary>
+    internal const string MirrorKeptFull = "mirror-kept-full";
+
+    /// <summary>Another cluster goes on with a mirror's content. The host serves, but takes no write to the moved checkpoints.</summary>
     internal const string MirrorPromoted = "mirror-promoted";
 
     /// <summary>A C program that tracks a checkpoint has missed callbacks, so its own copy may be wrong. The host serves.</summary>

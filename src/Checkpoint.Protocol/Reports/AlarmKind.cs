@@ -62,6 +62,7 @@ internal sealed record AlarmKind(string Name, AlarmEffects Effects, string? Metr
         Row(UsersDiffer, Danger, "users_differ", "UsersDiffer", Whole),
         Row(MirrorBehind, None, "mirror_behind", "MirrorBehind", Only("a mirror has no current copy")),
         Row(MirrorKept, None, "mirror_kept", "MirrorKept", Only("a mirror keeps content that the cluster lacks")),
+        Row(MirrorKeptFull, None, "mirror_kept_full", "MirrorKeptFull", Only("a mirror has no room to keep lost content")),
         Row(MirrorPromoted, None, "mirror_promoted", "MirrorPromoted", Only("a mirror is promoted")),
     ];
 

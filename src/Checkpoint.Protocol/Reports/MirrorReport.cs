@@ -46,6 +46,9 @@ internal sealed record MirrorReport(string Name, MirrorState State, string Detai
     /// <summary>At a host: the mirror no longer reports. It is not encoded.</summary>
     public bool IsOverdue { get; private init; }
 
+    /// <summary>At a host: the cluster refuses writes to checkpoints that this mirror's promotion has moved. It is not encoded.</summary>
+    public bool HasMoved { get; init; }
+
     public bool IsPromoted => State is MirrorState.Promoting or MirrorState.Promoted;
 
     public string StateName => State switch
@@ -92,8 +95,7 @@ internal sealed record MirrorReport(string Name, MirrorState State, string Detai
             "make room on the mirror's disk, or repair it. If its files are gone, export its copy before you restart it",
         MirrorState.OtherCluster => "export or promote its copy, which may be the last one. "
             + "Only then, to follow these hosts, give it an empty data directory",
-        MirrorState.Promoting => "if no program has used the second site yet, repeat the promotion with the same options. "
-            + "Otherwise that would replace their writes: export the mirror's copy if you still need it, and remove the mirror",
+        MirrorState.Promoting => "repeat the promotion with the same options. It refuses if programs have written at the second site since",
         MirrorState.Promoted => "let programs use only one of the two sites, because nothing is merged",
         _ when HasRound => "check the link, the mirror's certificate and the first site. "
             + "Only if that site is lost, and stays switched off: checkpoint mirror promote --force",
@@ -124,13 +126,30 @@ internal sealed record MirrorReport(string Name, MirrorState State, string Detai
     {
         if (IsPromoted || IsBehind)
             yield return AlarmOf(IsPromoted ? Alarm.MirrorPromoted : Alarm.MirrorBehind, Summary, advice);
+        if (HasMoved && !IsPromoted)
+        {
+            yield return AlarmOf(
+                Alarm.MirrorPromoted,
+                "its promotion has moved checkpoints, and this site takes no write to them",
+                "use the other site, or repeat a promotion that was interrupted. "
+                + $"Only if no other site goes on with them, stop the mirror, and then: checkpoint mirror forget {Name}");
+        }
+
         if (Warnings.HasFlag(MirrorWarnings.KeepsExports))
         {
             yield return AlarmOf(
                 Alarm.MirrorKept,
                 "it keeps an export of checkpoints that the cluster has lost, deleted or restored",
-                "that file may be their last copy, and is deleted after seven days: move it out of the mirror's directory. "
+                "that file may be their last copy: move it out of the mirror's directory. "
                 + "'checkpoint import FILE --list' shows what it has");
+        }
+
+        if (Warnings.HasFlag(MirrorWarnings.ExportsAreFull))
+        {
+            yield return AlarmOf(
+                Alarm.MirrorKeptFull,
+                "its exports have reached their bound, so it keeps nothing of what the cluster loses next",
+                "move them out of the mirror's directory, or raise checkpoint.mirror.kept-max");
         }
 
         if (Warnings.HasFlag(MirrorWarnings.CertificateEnds))

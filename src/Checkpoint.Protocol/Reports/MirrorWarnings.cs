@@ -10,4 +10,7 @@ internal enum MirrorWarnings
 
     /// <summary>The lag is above its limit. It is set only beside another warning, because the report then lacks that limit.</summary>
     Lags = 4,
+
+    /// <summary>The kept exports have reached their bound, so the mirror makes no further one.</summary>
+    ExportsAreFull = 8,
 }

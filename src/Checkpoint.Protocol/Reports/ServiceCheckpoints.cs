@@ -15,6 +15,9 @@ internal static class ServiceCheckpoints
 
         // The hosts must still miss a mirror after they have restarted. Its reports mean nothing to another cluster.
         (MirrorReport.Checkpoint, new(ReserveUse.None, SaveLevel.Background, IsExported: false, IsMirrored: false)),
+
+        // A site that is full, or that loses power just after a promotion, must not take writes to the moved checkpoints either.
+        (MoveRecord.Checkpoint, new(ReserveUse.All, SaveLevel.Fsync, IsExported: false, IsMirrored: false)),
     ];
 
     public static Treatment TreatmentOf(CheckpointName name)

@@ -6,6 +6,7 @@ namespace Checkpoint.Protocol;
 internal static class MirrorCodec
 {
     private const int DetailMaxChars = 400;
+    private const int GuidBytes = 16;
 
     public static void Write(WireWriter to, MirrorCommand command)
     {
@@ -24,6 +25,10 @@ internal static class MirrorCodec
             case GetMirrors:
                 to.U8(2);
                 break;
+            case PreparePromotion { AllowsOpen: true } prepare:
+                to.U8(7);
+                WritePatterns(to, prepare.Names);
+                break;
             case PreparePromotion { Names: { } names }:
                 to.U8(5);
                 to.List(names, static (to, name) => to.Text(name.Text));
@@ -34,9 +39,32 @@ internal static class MirrorCodec
             case PreparePromotion:
                 to.U8(3);
                 break;
-            default:
+            case RecordPromotion record:
                 to.U8(4);
-                to.Bool(((RecordPromotion)command).IsDone);
+                to.Bool(record.IsDone);
+                break;
+            case RecordMove record:
+                to.U8(8);
+                WriteMove(to, record.Move);
+                break;
+            case UndoMove:
+                to.U8(9);
+                break;
+            case BeginPromotion begin:
+                to.U8(10);
+                WriteMove(to, begin.Move);
+                to.List(begin.Importers, static (to, session) => to.Session(session));
+                break;
+            case GetImporters:
+                to.U8(11);
+                break;
+            case GetWrites writes:
+                to.U8(12);
+                to.Name(writes.Name);
+                break;
+            default:
+                to.U8(13);
+                to.List(((FindDeletions)command).Checkpoints, static (to, id) => to.Incarnation(id));
                 break;
         }
     }
@@ -50,6 +78,13 @@ internal static class MirrorCodec
         4 => new RecordPromotion(from.Bool()),
         5 => new PreparePromotion { Names = from.List(sizeof(uint), static (ref from) => new NamePattern(from.Text())) },
         6 => new GetPreparation(),
+        7 => new PreparePromotion { Names = ReadPatterns(ref from), AllowsOpen = true },
+        8 => new RecordMove(ReadMove(ref from)),
+        9 => new UndoMove(),
+        10 => new BeginPromotion(ReadMove(ref from), from.List(GuidBytes, static (ref from) => from.Session())),
+        11 => new GetImporters(),
+        12 => new GetWrites(from.Name()),
+        13 => new FindDeletions(from.List(GuidBytes, static (ref from) => from.Incarnation())),
         var kind => throw new WireFormatException($"mirror command {kind} is unknown"),
     };
 
@@ -74,6 +109,20 @@ internal static class MirrorCodec
                 to.I64(prepared.WrittenAt);
                 to.I32(prepared.NotMirrored);
                 break;
+            case KnownImporters importers:
+                to.U8(5);
+                to.List(importers.Sessions, static (to, session) => to.Session(session));
+                break;
+            case CheckpointWrites { History: var history }:
+                to.U8(6);
+                to.I64(history.KnownSince);
+                to.I64(history.LastWrite);
+                to.Session(history.SoleWriter);
+                break;
+            case KnownDeletions deletions:
+                to.U8(7);
+                to.List(deletions.Checkpoints, static (to, id) => to.Incarnation(id));
+                break;
             default:
                 var status = (MirrorStatus)result;
                 to.U8(3);
@@ -95,6 +144,9 @@ internal static class MirrorCodec
         3 => new MirrorStatus(
             ReadReport(ref from), from.Guid(), from.I64(), from.I32(), from.I64(), from.I64(), from.List(sizeof(int), static (ref from) => from.Text())),
         4 => new PromotionPrepared(from.Host(), from.I64(), from.I32()),
+        5 => new KnownImporters(from.List(GuidBytes, static (ref from) => from.Session())),
+        6 => new CheckpointWrites(new(from.I64(), from.I64(), from.Session())),
+        7 => new KnownDeletions(from.List(GuidBytes, static (ref from) => from.Incarnation())),
         var kind => throw new WireFormatException($"mirror result {kind} is unknown"),
     };
 
@@ -126,6 +178,21 @@ internal static class MirrorCodec
             return null;
         }
     }
+
+    private static void WriteMove(WireWriter to, Move move)
+    {
+        to.Guid(move.Target);
+        WritePatterns(to, move.Names);
+    }
+
+    private static Move ReadMove(ref WireReader from) => new(from.Guid(), ReadPatterns(ref from));
+
+    private static void WritePatterns(WireWriter to, IReadOnlyList<NamePattern>? names) =>
+        to.List(names ?? [], static (to, name) => to.Text(name.Text));
+
+    /// <summary>An empty list stands for all names.</summary>
+    private static IReadOnlyList<NamePattern>? ReadPatterns(ref WireReader from) =>
+        from.List(sizeof(uint), static (ref from) => new NamePattern(from.Text())) is { Count: > 0 } names ? names : null;
 
     private static void WriteReport(WireWriter to, MirrorReport report)
     {

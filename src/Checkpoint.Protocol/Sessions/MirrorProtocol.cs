@@ -48,6 +48,9 @@ internal static class MirrorProtocol
     {
         /// <summary>Only these checkpoints count; null for all.</summary>
         public IReadOnlyList<NamePattern>? Names { get; init; }
+
+        /// <summary>Open checkpoints are no obstacle, because the moved ones can only be read. It needs protocol 11.</summary>
+        public bool AllowsOpen { get; init; }
     }
 
     /// <summary>
@@ -60,6 +63,41 @@ internal static class MirrorProtocol
     /// <param name="NotMirrored">The number of checkpoints with the level memory.</param>
     public sealed record PromotionPrepared(HostId Host, long WrittenAt, int NotMirrored) : MirrorResult;
 
-    /// <summary>Makes a mirror record on disk that its promotion has begun, or has ended.</summary>
+    /// <summary>Makes a mirror record on disk that its promotion has ended. With 0.9, it records the beginning too.</summary>
     public sealed record RecordPromotion(bool IsDone) : MirrorCommand;
+
+    // The following commands need a mirror or a cluster with ProtocolFor.MovedCheckpoints.
+
+    /// <summary>What a promotion moves, and to which cluster.</summary>
+    /// <param name="Names">Null for all checkpoints.</param>
+    public sealed record Move(Guid Target, IReadOnlyList<NamePattern>? Names)
+    {
+        public bool Includes(CheckpointName name) => Names is null || Names.Any(pattern => pattern.Matches(name));
+    }
+
+    /// <summary>Has a mirror record the move at the first site. NOT_SUPPORTED if that site lacks the protocol.</summary>
+    public sealed record RecordMove(Move Move) : MirrorCommand;
+
+    /// <summary>Takes back what this session's <see cref="RecordMove"/> has recorded, unless the promotion has begun.</summary>
+    public sealed record UndoMove : MirrorCommand;
+
+    /// <summary>Makes a mirror record on disk that its promotion has begun. Ok with <see cref="MirrorStatus"/>.</summary>
+    /// <param name="Importers">The sessions that will write the copy to the target.</param>
+    public sealed record BeginPromotion(Move Move, IReadOnlyList<SessionId> Importers) : MirrorCommand;
+
+    /// <summary>Ok with <see cref="KnownImporters"/>.</summary>
+    public sealed record GetImporters : MirrorCommand;
+
+    /// <param name="Sessions">Those of each <see cref="BeginPromotion"/> since the mirror started.</param>
+    public sealed record KnownImporters(IReadOnlyList<SessionId> Sessions) : MirrorResult;
+
+    /// <summary>Ok with <see cref="CheckpointWrites"/> from a host.</summary>
+    public sealed record GetWrites(CheckpointName Name) : MirrorCommand;
+
+    public sealed record CheckpointWrites(WriteHistory History) : MirrorResult;
+
+    /// <summary>Asks a host which of these it has seen unlinked or deleted. Ok with <see cref="KnownDeletions"/>.</summary>
+    public sealed record FindDeletions(IReadOnlyList<IncarnationId> Checkpoints) : MirrorCommand;
+
+    public sealed record KnownDeletions(IReadOnlyList<IncarnationId> Checkpoints) : MirrorResult;
 }

@@ -28,7 +28,7 @@ public sealed partial record RedisGrant(string Name, bool MayWrite)
             throw new FormatException($"a checkpoint's name must have 1 to {CheckpointName.LengthMaxBytes} bytes and no control character");
         var grant = new RedisGrant(name, right == "write");
         return grant.Checkpoint.Equals(ActiveNames.Checkpoint) || grant.Checkpoint.Equals(JournalCheckpoint.Name)
-            || grant.Checkpoint.Equals(MirrorReport.Checkpoint)
+            || grant.Checkpoint.Equals(MirrorReport.Checkpoint) || grant.Checkpoint.Equals(MoveRecord.Checkpoint)
             ? throw new FormatException($"{name} belongs to the service")
             : grant;
     }

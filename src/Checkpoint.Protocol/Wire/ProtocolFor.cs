@@ -20,4 +20,7 @@ public static class ProtocolFor
 
     /// <summary><see cref="OwnOpenFlags"/>, and the message and the rows that follow from them.</summary>
     internal const int RetentionFlags = 11;
+
+    /// <summary>The record of the checkpoints that a promotion has moved, and the questions about writes and deletions.</summary>
+    internal const int MovedCheckpoints = 11;
 }

@@ -32,6 +32,8 @@ internal sealed class HostException(AisStatus status, Reply.Error error) : Reply
         AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OutOfMemory(answer.Reason),
         // A checkpoint that a C or .NET program has created has its own limits on keys and values.
         AisStatus.InvalidParam when isChange => Refused(answer.Status, $"{LimitException.Prefix} {answer.Reason}"),
+        // A promotion has moved the database. Redis answers so after it has been made a replica.
+        AisStatus.Access when isChange => Refused(answer.Status, $"READONLY {answer.Reason}"),
         _ => Refused(answer.Status, $"ERR {answer.Reason}"),
     };
 }

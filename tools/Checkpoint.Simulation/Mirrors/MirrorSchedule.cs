@@ -199,6 +199,7 @@ internal sealed class MirrorSchedule : IDisposable
         if (!isWhole)
             return;
         var before = Mirror.Round;
+        Mirror.OnDeleted(Mirror.FindGone().Where(Source.RecordedDeletions.Contains));
         Mirror.Save();
         if (Mirror.Round != before)
         {

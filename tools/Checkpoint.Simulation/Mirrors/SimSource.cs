@@ -26,6 +26,9 @@ internal sealed class SimSource(SimRandom random, ContentMemory memory) : IMirro
     /// <summary>The checkpoints of which the sender has no sound replica, and whether that is so on every host.</summary>
     public Dictionary<IncarnationId, bool> Quarantined { get; } = [];
 
+    /// <summary>The deletions that a host tells a returning mirror.</summary>
+    public HashSet<IncarnationId> RecordedDeletions { get; } = [];
+
     public Dictionary<IncarnationId, long> Sequences => _all.ToDictionary(one => one.Key, one => one.Value.Table.Sequence);
 
     public static ulong FingerprintOf(IEnumerable<PartSnapshot> parts)

@@ -47,4 +47,7 @@ public enum ScheduleKind
 
     /// <summary>As <see cref="Disks"/>, while C programs keep their own copies of the checkpoints current from their callbacks.</summary>
     Standbys,
+
+    /// <summary>As <see cref="Disks"/> without harmed disks, while promotions move checkpoints to another site and back.</summary>
+    Moves,
 }

@@ -105,6 +105,9 @@ public sealed record SimProfile
     /// <summary>C programs that track each checkpoint.</summary>
     public int Standbys { get; init; }
 
+    /// <summary>Names are recorded as moved to another site, and released.</summary>
+    public bool Moves { get; init; }
+
     /// <summary>As with etcd or Kubernetes.</summary>
     public bool HoldsJournal { get; init; }
 
@@ -136,6 +139,7 @@ public sealed record SimProfile
             ScheduleKind.Disks => drawn with { Hosts = 1 + (int)(seed % 4), Disks = true, Slices = seed % 3 == 1, FaultTime = 3 * Second },
             ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
             ScheduleKind.Standbys => Of(ScheduleKind.Disks, seed) with { Standbys = 2 },
+            ScheduleKind.Moves => Of(ScheduleKind.Disks, seed) with { Moves = true },
             ScheduleKind.Upgrades => drawn with { FirstProtocol = SimUpgrades.Earlier, Upgrades = true, Crashes = 2 },
             ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
             ScheduleKind.Transactions => drawn with { Transactors = 2, Slices = seed % 2 == 0 },

@@ -21,7 +21,8 @@ internal static class FaultCommands
             The kinds are faulty (writes and reads), sliced (vectors in slices), throwing (work on content throws),
             owners (ephemeral sections), names (create, open, close and unlink), disks (stores, power cuts and restores),
             journals, upgrades, remotes (remote sessions), transactions, firewalls (gossip is cut), redis (commit queues),
-            sick (slow hosts and links), actives (active replicas whose hosts restart) and standbys (C programs that track).
+            sick (slow hosts and links), actives (active replicas whose hosts restart), standbys (C programs that track)
+            and moves (checkpoints that have moved to another site).
             """,
             [
                 Number("schedules", 10_000, "How many of each kind"),

@@ -389,3 +389,13 @@ tests:
         eval_time: 4m
         exp_samples:
           - { labels: '{alertname="CheckpointMirrorKept"}', value: 1 }
+
+  - name: A mirror's exports reach their bound
+    interval: 1m
+    input_series:
+      - { series: 'checkpoint_mirror_kept_full{job="checkpoint", instance="a", mirror="far"}', values: "0x2 1x4" }
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing", mirror="far"})'
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="CheckpointMirrorKeptFull"}', value: 1 }

@@ -1,0 +1,66 @@
+using Checkpoint.Actors.Content;
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Actors.Replication;
+
+/// <summary>
+/// M6: a primary refuses writes to the checkpoints that a promotion has moved to another site. It reads the <see cref="MoveRecord"/>s from
+/// its own host's replica, whose log has each committed one.
+/// </summary>
+internal sealed class MovedCheckpoints(Replicas replicas)
+{
+    private bool _hasHadRecords;
+    private (WriteHistory Writes, string? Mirror)? _lastSearch;
+
+    /// <summary>The name of a mirror that has moved checkpoints; null if there is none.</summary>
+    public string? Mirror
+    {
+        get
+        {
+            if (Records is not { IsFull: true, Table: { } table } records)
+                return null;
+            if (records.Mark == records.Log.End && _lastSearch?.Writes != records.Writes)
+                _lastSearch = (records.Writes, table.Ids().Select(id => Read(table, id)?.Mirror).FirstOrDefault(name => name is not null));
+            return _lastSearch?.Mirror;
+        }
+    }
+
+    private Replica? Records => replicas.Linked(MoveRecord.Checkpoint);
+
+    /// <summary>A view that waits for a missing store forgets the checkpoints of which no host has a full replica.</summary>
+    public void OnAdopted() => _hasHadRecords |= Records is not null;
+
+    /// <param name="isRecovering">The view waits for a missing store.</param>
+    /// <returns>Null if the write may be ordered.</returns>
+    public ContentResult? Refusal(Replica replica, ContentOp op, bool isRecovering)
+    {
+        var records = Records;
+        var mayLackRecords = isRecovering && _hasHadRecords;
+        if ((records is null && !mayLackRecords) || !CanMove(replica) || !IsWrite(op))
+            return null;
+        if (records is not { IsFull: true, IsSetAside: false, Table: { } table })
+            return Undecided(replica, $"its primary has no sound replica of {MoveRecord.Checkpoint} yet");
+        var id = MoveRecord.SectionOf(replica.Name);
+        if (records.Mark < records.Log.End && records.Pending!.Touches(id))
+            return Undecided(replica, "a promotion is being recorded");
+        return Read(table, id) is { } moved ? new(AisStatus.Access, moved.RefusalOf(replica.Name)) : null;
+    }
+
+    private static bool CanMove(Replica replica) => !replica.IsJournal && ServiceCheckpoints.TreatmentOf(replica.Name).IsMirrored;
+
+    /// <summary>Redis confirms reads and publishes with transactions that change nothing, and a session that ends must clean up.</summary>
+    private static bool IsWrite(ContentOp op) => op is not (ContentOp.Transaction { Changes.Count: 0 } or ContentOp.DeleteEphemeral);
+
+    private static ContentResult Undecided(Replica replica, string why) =>
+        new(AisStatus.TryAgain, $"nothing was applied: it is not known whether {replica.Name} has moved to another site, because {why}");
+
+    private static MoveRecord.Moved? Read(SectionTable table, SectionId id)
+    {
+        var section = table.Find(id.Bytes.Span);
+        if (!section.Exists)
+            return null;
+        var bytes = new byte[Math.Min(section.Outline.Size, (long)MoveRecord.Attributes.MaxSectionSize)];
+        section.CopyTo(0, bytes);
+        return MoveRecord.Read(bytes) as MoveRecord.Moved;
+    }
+}

@@ -1,0 +1,67 @@
+using Checkpoint.Protocol;
+
+namespace Checkpoint.Tests.Mirrors;
+
+public sealed class PromotionRuleTests
+{
+    private static readonly SessionId Importer = new(Guid.AllBitsSet);
+    private static readonly SessionId Program = new(new Guid(1, 0, 0, new byte[8]));
+    private static readonly EarlierAttempts Earlier = new(BeganAt: 100, [Importer]);
+
+    [Fact(DisplayName = "M7: without --replace, a promotion replaces only a checkpoint that is known to have had no write")]
+    public void First_attempt()
+    {
+        Assert.Equal(Replacement.Free, PromotionRules.Judge(WriteHistory.Unwritten, null));
+        Assert.Equal(Replacement.OnRequest, PromotionRules.Judge(WriteHistory.Unwritten.After(Program, 50), null));
+        Assert.Equal(Replacement.OnRequest, PromotionRules.Judge(RestoredAt(50), null));
+        Assert.Equal(Replacement.OnRequest, PromotionRules.Judge(WriteHistory.Unknown, null));
+    }
+
+    [Fact(DisplayName = "M7: a repeated promotion replaces what only its earlier attempts have written, and on request what is older")]
+    public void Repeated()
+    {
+        Assert.Equal(Replacement.Free, PromotionRules.Judge(WriteHistory.Unwritten, Earlier));
+        Assert.Equal(Replacement.Free, PromotionRules.Judge(WriteHistory.Unwritten.After(Importer, 110).After(Importer, 120), Earlier));
+        Assert.Equal(Replacement.OnRequest, PromotionRules.Judge(RestoredAt(50).After(Program, 60), Earlier));
+    }
+
+    [Fact(DisplayName = "M7: a repeated promotion never replaces what a program may have written since the first attempt")]
+    public void Written_since()
+    {
+        WriteHistory[] histories =
+        [
+            WriteHistory.Unwritten.After(Program, 110),
+            WriteHistory.Unwritten.After(Importer, 110).After(Program, 120),
+            WriteHistory.Unwritten.After(Importer, 110).After(Program, 120).After(Importer, 130),
+            RestoredAt(50).After(Program, 110),
+            RestoredAt(110),
+            RestoredAt(110).After(Importer, 120),
+        ];
+
+        Assert.All(histories, history => Assert.Equal(Replacement.Refused, PromotionRules.Judge(history, Earlier)));
+    }
+
+    [Fact(DisplayName = "M6: the news of a promotion moves a name, unless that was released after the promoted copy was taken")]
+    public void Late_news()
+    {
+        Assert.True(MoveRecord.TakesMove(null, roundTime: 100));
+        Assert.True(MoveRecord.TakesMove(new MoveRecord.Released(At: 50), roundTime: 100));
+        Assert.False(MoveRecord.TakesMove(new MoveRecord.Released(At: 150), roundTime: 100));
+        Assert.False(MoveRecord.TakesMove(new MoveRecord.Moved("other", Guid.Empty), roundTime: 100));
+    }
+
+    [Fact(DisplayName = "The records of a move and of a release have these bytes, and other content is no record")]
+    public void Bytes()
+    {
+        const string Moved = "0103000000666172ffffffffffffffffffffffffffffffff";
+        const string Released = "000500000000000000";
+
+        Assert.Equal(Moved, Convert.ToHexStringLower(new MoveRecord.Moved("far", Guid.AllBitsSet).ToSection()));
+        Assert.Equal(Released, Convert.ToHexStringLower(new MoveRecord.Released(5).ToSection()));
+        Assert.Equal(new MoveRecord.Moved("far", Guid.AllBitsSet), MoveRecord.Read(Convert.FromHexString(Moved)));
+        Assert.Equal(new MoveRecord.Released(5), MoveRecord.Read(Convert.FromHexString(Released)));
+        Assert.Null(MoveRecord.Read("hello"u8.ToArray()));
+    }
+
+    private static WriteHistory RestoredAt(long time) => new(KnownSince: time, 0, default);
+}
