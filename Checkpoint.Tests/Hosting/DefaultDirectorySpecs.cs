@@ -52,7 +52,8 @@ public sealed class DefaultDirectorySpecs : IDisposable
         Assert.Equal((false, false), (hasStore, Directory.Exists(directory)));
     }
 
-    private static CheckpointClientOptions OptionsOf(string socket) => new() { Transport = ClientTransport.Socket, SocketPath = socket };
+    private static CheckpointClientOptions OptionsOf(string socket) =>
+        new() { Transport = ClientTransport.Socket, SocketPath = socket, SilenceMax = TestTimes.Default };
 
     private static async Task WriteAsync(string socket)
     {

@@ -27,7 +27,7 @@ internal static class HostCalls
     /// <summary>Creates the checkpoint, with its name as the content of one section.</summary>
     public static async Task SaveAsync(this HostCluster cluster, int host, params string[] names)
     {
-        await using var client = await cluster.ConnectAsync(host);
+        await using var client = await ConnectPatientlyAsync(cluster, host);
         foreach (var name in names)
         {
             await using var checkpoint = await client.OpenOrCreateAsync($"safCkpt={name}");
@@ -38,7 +38,7 @@ internal static class HostCalls
     /// <summary>Each has what <see cref="SaveAsync"/> wrote, and takes a write.</summary>
     public static async Task AssertSavedAsync(this HostCluster cluster, int host, params string[] names)
     {
-        await using var client = await cluster.ConnectAsync(host);
+        await using var client = await ConnectPatientlyAsync(cluster, host);
         foreach (var name in names)
         {
             await using var checkpoint = await client.OpenAsync($"safCkpt={name}");
@@ -75,4 +75,13 @@ internal static class HostCalls
     /// <summary>Repeats <c>checkpoint status</c> until it prints the text.</summary>
     public static Task ShowsAsync(this HostCluster cluster, int host, string text) =>
         Eventually.TrueAsync(text, async () => (await cluster.CommandAsync(host, "status")).Out.Contains(text, StringComparison.Ordinal));
+
+    /// <summary>For calls to a healthy host, which a busy machine can stall for seconds.</summary>
+    private static ValueTask<CheckpointClient> ConnectPatientlyAsync(HostCluster cluster, int host) => CheckpointClient.ConnectAsync(
+        new CheckpointClientOptions
+        {
+            Transport = ClientTransport.Socket,
+            SocketPath = cluster.SocketPath(host),
+            SilenceMax = TestTimes.Default,
+        });
 }
