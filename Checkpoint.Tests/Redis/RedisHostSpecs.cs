@@ -22,6 +22,21 @@ public sealed class RedisHostSpecs(SharedRedisHost host)
         Assert.Equal("2", await _cluster.RunAsync("get", "zero", "new"));
     }
 
+    [Theory(DisplayName = "A writer raises the default retention of 0.9 to forever, and keeps one that somebody has chosen")]
+    [InlineData("1h", "forever")]
+    [InlineData("2h", "2h")]
+    public async Task Retention(string created, string kept)
+    {
+        var name = $"kept-{created}";
+        await _cluster.RunAsync("put", name, "k", "v", "--retention", created);
+        await _cluster.SetUserAsync(name, RedisCluster.Password, $"write:{name}");
+        using var client = await _cluster.ConnectAsync(0, name);
+
+        Assert.Equal("$v", await client.SayAsync("GET k"));
+
+        Assert.Matches($"RetDuration +{kept}", await _cluster.RunAsync("show", name));
+    }
+
     [Fact(DisplayName = "A checkpoint of another interface keeps its limits and kind, and a reader creates none")]
     public async Task Foreign_checkpoints()
     {

@@ -119,7 +119,7 @@ internal sealed class Database : IQueueHost
     {
         var handle = await DatabaseHandle.OpenAsync(_grant, _host, _timeout);
         if (_grant.MayWrite)
-            await handle.WarnOfLimitsAsync(_grant.Checkpoint);
+            await handle.AdoptAsync(_grant.Checkpoint);
         return handle;
     }
 

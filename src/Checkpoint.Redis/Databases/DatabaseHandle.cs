@@ -4,6 +4,9 @@ namespace Checkpoint.Redis;
 internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, SessionProtocol.Opened opened, TimeSpan timeout)
     : IKeyReader, IDisposable
 {
+    /// <summary>In 0.9, <c>put</c> and .NET programs gave it to a checkpoint unasked.</summary>
+    private const long FormerDefaultRetention = 3600 * AisTime.NanosecondsPerSecond;
+
     /// <summary>The checkpoint was unlinked or lost, or the session has ended. The name has to be opened again.</summary>
     public bool IsStale => session.IsEnded;
 
@@ -86,13 +89,15 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
     public async Task<int> CountAsync() =>
         ((SessionProtocol.Status)(await CallAsync(new SessionProtocol.GetStatus(opened.Handle))).Body!).Descriptor.SectionCount;
 
-    /// <summary>Tells the operator if the checkpoint has lower limits or a shorter retention than a database.</summary>
-    public async Task WarnOfLimitsAsync(CheckpointName name)
+    /// <summary>For a checkpoint that another program has created. Tells the operator if it has less than a database.</summary>
+    public async Task AdoptAsync(CheckpointName name)
     {
         if (opened.Attributes == RedisKeys.Attributes)
             return;
         var answer = await TryCallAsync(new SessionProtocol.GetStatus(opened.Handle));
         var present = (answer.Body as SessionProtocol.Status)?.Descriptor.Attributes ?? opened.Attributes;
+        if (present.RetentionDuration == FormerDefaultRetention && await TryKeepForeverAsync(name))
+            present = present with { RetentionDuration = AisTime.End };
         if (RedisKeys.WarningFor(name, present) is { } warning)
             host.Warn($"{warning}.");
     }
@@ -111,6 +116,14 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
         var call = new TaskCompletionSource<SessionProtocol.Answer>(TaskCreationOptions.RunContinuationsAsynchronously);
         session.Ask(command, timeout, call.SetResult);
         return call.Task;
+    }
+
+    private async Task<bool> TryKeepForeverAsync(CheckpointName name)
+    {
+        var answer = await TryCallAsync(new SessionProtocol.SetRetention(opened.Handle, AisTime.End));
+        if (answer.Status == AisStatus.Ok)
+            host.Inform($"Raised the retention of the Redis database {name} to forever, because one hour was the default of 0.9.");
+        return answer.Status == AisStatus.Ok;
     }
 
     private SessionProtocol.Change ChangeOf(ContentOp.Transaction transaction) => new(opened.Handle, transaction with { NeedsLink = true });
