@@ -10,8 +10,11 @@ namespace Checkpoint.Actors.Store;
 /// </summary>
 public sealed class RedoLog(IRedoFiles files)
 {
-    /// <summary>A buffer of this size is written at once, and is not kept.</summary>
-    private const int BufferBytesMax = 1 << 20;
+    /// <summary>This much is written at once, while the processor's cache still has it.</summary>
+    private const int WriteBytes = 128 * 1024;
+
+    /// <summary>A buffer that one large update has grown beyond this is not kept.</summary>
+    private const int BufferBytesMax = 4 << 20;
 
     private WireWriter _buffer = new();
 
@@ -22,14 +25,12 @@ public sealed class RedoLog(IRedoFiles files)
         foreach (var record in batch.Records)
         {
             Write(_buffer, record, batch.File);
-            if (_buffer.Length < BufferBytesMax)
-                continue;
-            var full = _buffer;
-            _buffer = new();
-            files.Append(batch.File, full.Written.Span);
+            if (_buffer.Length >= WriteBytes)
+                Flush(batch.File);
         }
 
-        files.Append(batch.File, _buffer.Written.Span);
+        if (_buffer.Length > 0)
+            Flush(batch.File);
     }
 
     /// <returns>The records up to the first one that is incomplete or damaged.</returns>
@@ -50,6 +51,15 @@ public sealed class RedoLog(IRedoFiles files)
                 yield break;
             yield return Decode(body);
         }
+    }
+
+    private void Flush(long file)
+    {
+        var bytes = _buffer.Written;
+        if (bytes.Length > BufferBytesMax)
+            _buffer = new();
+        files.Append(file, bytes.Span);
+        _buffer.Clear();
     }
 
     private static void Write(WireWriter to, RedoRecord record, long file)
