@@ -2,10 +2,8 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Store;
 
-/// <summary>Updates for one file of the <see cref="RedoLog"/>.</summary>
-public sealed record RedoBatch(long File, IReadOnlyList<RedoRecord> Records);
-
-public readonly record struct RedoRecord(IncarnationId Incarnation, LogEntry Update);
+/// <summary>Updates of one checkpoint, for one file of the <see cref="RedoLog"/>.</summary>
+public sealed record RedoBatch(long File, IncarnationId Incarnation, LogEntry[] Updates);
 
 /// <summary>What a starting host has found in its <see cref="RedoLog"/>.</summary>
 /// <param name="FirstFile">The first file that the store's rows need.</param>

@@ -19,22 +19,26 @@ public sealed class RedoLog(IRedoFiles files)
     private WireWriter _buffer = new();
 
     /// <inheritdoc cref="IRedoFiles.Append"/>
-    public void Append(RedoBatch batch)
+    public void Append(IReadOnlyList<RedoBatch> batches)
     {
         _buffer.Clear();
-        foreach (var record in batch.Records)
+        for (var index = 0; index < batches.Count; index++)
         {
-            Write(_buffer, record, batch.File);
-            if (_buffer.Length >= WriteBytes)
+            var batch = batches[index];
+            foreach (var update in batch.Updates)
+            {
+                if (_buffer.Length >= WriteBytes)
+                    Flush(batch.File);
+                Write(_buffer, batch.Incarnation, update, batch.File);
+            }
+
+            if (index + 1 == batches.Count || batches[index + 1].File != batch.File)
                 Flush(batch.File);
         }
-
-        if (_buffer.Length > 0)
-            Flush(batch.File);
     }
 
     /// <returns>The records up to the first one that is incomplete or damaged.</returns>
-    internal IEnumerable<RedoRecord> Read(long file)
+    internal IEnumerable<(IncarnationId Incarnation, LogEntry Update)> Read(long file)
     {
         using var stream = files.Read(file);
         var end = stream.Length;
@@ -62,20 +66,20 @@ public sealed class RedoLog(IRedoFiles files)
         _buffer.Clear();
     }
 
-    private static void Write(WireWriter to, RedoRecord record, long file)
+    private static void Write(WireWriter to, IncarnationId id, LogEntry update, long file)
     {
         var head = to.Length;
         to.U32(0);
         var start = to.Length;
-        to.Incarnation(record.Incarnation);
-        LogEntryCodec.Write(to, record.Update);
+        to.Incarnation(id);
+        LogEntryCodec.Write(to, update);
         to.PatchU32(head, (uint)(to.Length - start));
         to.U64(XxHash3.HashToUInt64(to.Written.Span[start..], file));
     }
 
-    private static RedoRecord Decode(ReadOnlyMemory<byte> body)
+    private static (IncarnationId Incarnation, LogEntry Update) Decode(ReadOnlyMemory<byte> body)
     {
         var from = new WireReader(body);
-        return new(from.Incarnation(), LogEntryCodec.Read(ref from));
+        return (from.Incarnation(), LogEntryCodec.Read(ref from));
     }
 }

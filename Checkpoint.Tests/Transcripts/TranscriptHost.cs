@@ -15,6 +15,9 @@ internal sealed class TranscriptHost(string name, int run, MachineOptions option
 
     public HostId Id { get; } = new($"{name}:1", run);
 
+    /// <summary>Those in flight. A disk that has hung takes them in this order.</summary>
+    public Queue<RedoBatch> RedoBatches { get; } = [];
+
     public HostMachine Machine => field ??= new(Id, options with { ContentFault = Work }, (ulong)(Name[0] * 1000 + Run), store: store);
 
     /// <summary>Its process is there, running or stopped.</summary>

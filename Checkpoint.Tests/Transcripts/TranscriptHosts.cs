@@ -231,7 +231,8 @@ internal sealed class TranscriptHosts
                 UseDisk(host, disk => disk.CommitsHang ? null : new MachineInput.Stored(disk.Commit(save.Changes)));
                 break;
             case MachineOutput.AppendRedo append:
-                UseDisk(host, disk => new MachineInput.RedoAppended(disk.Append(append.Batch)));
+                host.RedoBatches.Enqueue(append.Batch);
+                UseDisk(host, disk => new MachineInput.RedoAppended(1, disk.Append(host.RedoBatches.Dequeue())));
                 break;
             case MachineOutput.Probe probe when All.Find(other => other.Id == probe.Host) is { IsAlive: false, IsNear: true }:
                 At(Millisecond, () => Step(host, new MachineInput.KnownDead(probe.Host, "the kernel says so")));

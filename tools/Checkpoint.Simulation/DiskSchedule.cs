@@ -119,8 +119,7 @@ public sealed class DiskSchedule : ISchedule
         if (output is MachineOutput.Publish { Event: ViewServing serving })
             _checker.OnStarted(host, serving.ViewNumber);
         if (output is MachineOutput.AppendRedo append)
-            foreach (var (id, update) in append.Batch.Records)
-                _checker.Checkpoints[id].InRedoLog.Add(update.Sequence);
+            _checker.Checkpoints[append.Batch.Incarnation].InRedoLog.UnionWith(append.Batch.Updates.Select(update => update.Sequence));
         if (output is not MachineOutput.Reply { Caller: Action<IReply> answered } reply)
             return;
         Calls++;

@@ -42,7 +42,7 @@ public sealed partial class ReplicaAgent
                     TellMap(_clock.GetTimestamp());
                 break;
             case MachineOutput.AppendRedo append:
-                _redo ??= new RedoThread(MapExtension.Get(Context.System).Store!.Redo!, Self);
+                _redo ??= new RedoThread(MapExtension.Get(Context.System).Store!.Redo!, Self, _options.BusyPoll);
                 _redo.Append(append.Batch);
                 break;
             case MachineOutput.Publish publish:

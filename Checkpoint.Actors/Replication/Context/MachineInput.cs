@@ -108,9 +108,9 @@ public abstract record MachineInput
     /// <summary>Answer to a <see cref="Map.SectionMapProtocol.Save"/>.</summary>
     public sealed record Stored(Map.SectionMapProtocol.SaveResult Outcome) : MachineInput;
 
-    /// <summary>Answer to a <see cref="MachineOutput.AppendRedo"/>.</summary>
-    /// <param name="Failure">Null if the kernel has the batch.</param>
-    public sealed record RedoAppended(string? Failure) : MachineInput, Akka.Event.IDeadLetterSuppression;
+    /// <summary>Answer to the oldest <paramref name="Batches"/> outstanding <see cref="MachineOutput.AppendRedo"/>.</summary>
+    /// <param name="Failure">Null if the kernel has them.</param>
+    public sealed record RedoAppended(int Batches, string? Failure) : MachineInput, Akka.Event.IDeadLetterSuppression;
 
     /// <summary>See <see cref="Map.SectionMapProtocol.StoreChanged"/>.</summary>
     public sealed record StoreChanged : MachineInput;

@@ -39,7 +39,7 @@ public abstract record MachineOutput
     /// <summary>A <see cref="SectionMapProtocol"/> message for this host's section map.</summary>
     public sealed record Map(object Message) : MachineOutput;
 
-    /// <summary>Append this to the store's redo log, on another thread. Answer: RedoAppended. At most one is outstanding.</summary>
+    /// <summary>Append this to the store's redo log, on another thread and after the earlier ones. Answer: RedoAppended.</summary>
     public sealed record AppendRedo(Store.RedoBatch Batch) : MachineOutput;
 
     /// <summary>For the EventStream: <see cref="ReplicaAgentProtocol.ViewServing"/>, <see cref="ReplicaAgentProtocol.HoldsAll"/>, <see cref="ReplicaAgentProtocol.LeftOut"/> or <see cref="ReplicaAgentProtocol.Ordering"/>.</summary>

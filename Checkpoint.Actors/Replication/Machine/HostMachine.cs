@@ -194,7 +194,7 @@ public sealed partial class HostMachine
                 _saver!.OnResult(stored.Outcome);
                 break;
             case MachineInput.RedoAppended appended:
-                _saver!.Redo.OnAppended(appended.Failure);
+                _saver!.Redo.OnAppended(appended.Batches, appended.Failure);
                 break;
             case MachineInput.StoreChanged:
                 _saver!.OnStoreChanged();

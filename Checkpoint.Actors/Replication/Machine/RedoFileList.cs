@@ -13,7 +13,9 @@ internal sealed class RedoFileList
 
     /// <summary>The last one takes the appends. The first entry stands for all files of earlier runs.</summary>
     private readonly List<RedoFile> _files = [];
-    private RedoFile? _appending;
+
+    /// <summary>The file of each batch in flight.</summary>
+    private readonly Queue<RedoFile> _appending = [];
 
     public RedoFileList(Replicas replicas, RedoReplay replay)
     {
@@ -26,27 +28,23 @@ internal sealed class RedoFileList
     /// <summary>The first file that the store's header names.</summary>
     public long First => _files[0].Number;
 
-    public bool IsAppending => _appending is not null;
-
     public bool IsOpenFileFull => _files[^1].Bytes >= FileBytesMax;
 
     /// <summary>The first file that is needed once the store has committed all that the replicas have submitted.</summary>
-    public long FirstNeeded => _files.First(file => file == _files[^1] || file == _appending || file.Last.Any(IsUnsaved)).Number;
+    public long FirstNeeded =>
+        _files.First(file => file == _files[^1] || _appending.Contains(file) || file.Last.Any(IsUnsaved)).Number;
 
-    public RedoBatch BeginAppend(IReadOnlyList<RedoRecord> records)
+    public RedoBatch BeginAppend(IncarnationId id, LogEntry[] updates)
     {
-        _appending = _files[^1];
-        foreach (var (id, update) in records)
-        {
-            _appending.Bytes += update.Bytes;
-            if (_replicas.Peek(id) is { IsSetAside: false })
-                _appending.Last[id] = update.Sequence;
-        }
-
-        return new(_appending.Number, records);
+        var file = _files[^1];
+        _appending.Enqueue(file);
+        file.Last[id] = updates[^1].Sequence;
+        foreach (var update in updates)
+            file.Bytes += update.Bytes;
+        return new(file.Number, id, updates);
     }
 
-    public void EndAppend() => _appending = null;
+    public void EndAppend() => _appending.Dequeue();
 
     /// <summary>Later updates go into a new file, so that the present one can be deleted.</summary>
     public void Rotate()

@@ -6,9 +6,9 @@ namespace Checkpoint.Actors.Replication;
 
 /// <summary>
 /// D8: where no other host has a full replica, the kernel takes the place of one. An update is committed once it is in the
-/// <see cref="RedoLog"/>, and the log reaches back to what the store has. One batch is in flight at a time, so batches grow with the load.
+/// <see cref="RedoLog"/>, and the log reaches back to what the store has.
 /// <code>
-///   store (.. Base)  |  redo log (.. Written)  |  queued or in flight (.. Queued)
+///   store (.. Base)  |  redo log (.. Written)  |  in flight (.. Queued)
 /// </code>
 /// A disk that fails or hangs must not stop the service. Commits then go on without the log, and <see cref="Failure"/> raises an alarm.
 /// </summary>
@@ -16,14 +16,9 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
 {
     private readonly Dictionary<Replica, Progress> _progress = [];
     private readonly HashSet<Replica> _waiting = [];
-    private List<RedoRecord> _queued = [];
 
-    /// <summary>The replicas that have queued updates.</summary>
-    private readonly HashSet<Progress> _advanced = [];
-
-    /// <summary>How far the batch in flight takes each replica.</summary>
-    private readonly List<(Progress Progress, long Sequence)> _inFlight = [];
-    private long _appendedAt;
+    /// <summary>For each batch in flight: how far it takes its replica, and when it was begun.</summary>
+    private readonly Queue<(Progress Progress, long Sequence, long Since)> _inFlight = [];
     private long _awakeSince = long.MinValue;
     private long _retryAt;
     private bool _isStoreFailing;
@@ -31,7 +26,7 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
     /// <summary>Why commits do not wait for the log, although the store reports no error; null if they do.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>Queues the updates of a replica that has no other full one.</summary>
+    /// <summary>Appends the new updates of a replica that has no other full one.</summary>
     /// <returns>The last update that may be committed.</returns>
     public long Take(Replica replica)
     {
@@ -40,9 +35,7 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
         if (!_progress.TryGetValue(replica, out var progress) || progress.Queued < replica.Mark)
             _progress[replica] = progress = new(replica.Mark, context.Now);
         if (progress.Queued < replica.Log.End)
-            _advanced.Add(progress);
-        for (; progress.Queued < replica.Log.End; progress.Queued++)
-            _queued.Add(new(replica.Id, replica.Log[progress.Queued + 1]));
+            Append(replica, progress);
 
         var saved = Math.Max(0, replica.Saving?.Committed ?? 0);
         var safe = saved >= progress.Base ? Math.Max(saved, progress.Written) : saved;
@@ -68,26 +61,17 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
     /// <summary>The time in which the whole process was paused says nothing about the disk.</summary>
     public void OnStoodStill() => _awakeSince = context.Now;
 
-    /// <summary>Called at the end of every step.</summary>
-    public void Proceed()
+    public void OnAppended(int batches, string? failure)
     {
-        if (files.IsAppending || _queued.Count == 0)
-            return;
-        _inFlight.AddRange(_advanced.Select(progress => (progress, progress.Queued)));
-        _advanced.Clear();
-        _appendedAt = context.Now;
-        context.Out(new MachineOutput.AppendRedo(files.BeginAppend(_queued)));
-        _queued = [];
-    }
+        for (var batch = 0; batch < batches; batch++)
+        {
+            var (progress, sequence, _) = _inFlight.Dequeue();
+            progress.Written = sequence;
+            files.EndAppend();
+        }
 
-    public void OnAppended(string? failure)
-    {
-        files.EndAppend();
         if (failure is not null)
             Fail(failure);
-        foreach (var (progress, sequence) in _inFlight)
-            progress.Written = sequence;
-        _inFlight.Clear();
         Settle();
     }
 
@@ -106,7 +90,7 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
     /// <param name="storeLag">Commits would stall again behind a store that lags.</param>
     public void Retry(long storeLag)
     {
-        if (context.Now < _retryAt || files.IsAppending || storeLag > context.Options.RedoPatience)
+        if (context.Now < _retryAt || _inFlight.Count > 0 || storeLag > context.Options.RedoPatience)
             return;
         Failure = null;
         context.Log(MachineOutput.LogLevel.Info, "Writes wait for the store's redo log again.");
@@ -116,10 +100,19 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
         replica is { State.Level: SaveLevel.Background, IsSynchronous: true, IsSetAside: false }
         && keeper.Current?.Protocol >= ProtocolFor.RedoLog && Failure is null && !_isStoreFailing;
 
+    private void Append(Replica replica, Progress progress)
+    {
+        var updates = replica.Log.Slice(progress.Queued + 1, long.MaxValue);
+        progress.Queued = replica.Log.End;
+        _inFlight.Enqueue((progress, progress.Queued, context.Now));
+        context.Out(new MachineOutput.AppendRedo(files.BeginAppend(replica.Id, updates)));
+    }
+
     /// <summary>The store's commit may have to write a whole checkpoint, so it gets more time than an append.</summary>
     private string? WhyGiveUp(Progress progress, long saved)
     {
-        var isAppendLate = files.IsAppending && context.Now - Math.Max(_appendedAt, _awakeSince) > context.Options.RedoPatience;
+        var isAppendLate = _inFlight.TryPeek(out var oldest)
+            && context.Now - Math.Max(oldest.Since, _awakeSince) > context.Options.RedoPatience;
         var isBaseLate = saved < progress.Base && context.Now - Math.Max(progress.Since, _awakeSince) > context.Options.SaveLagMax;
         return isAppendLate || isBaseLate ? "the disk is too slow, or hangs" : null;
     }
@@ -138,8 +131,6 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
     {
         _progress.Clear();
         _waiting.Clear();
-        _queued.Clear();
-        _advanced.Clear();
         files.Rotate();
     }
 

@@ -185,7 +185,6 @@ internal sealed class Saver(
     /// <summary>Called at the end of every step, so that a batch has all updates of the step.</summary>
     public void Proceed()
     {
-        Redo.Proceed();
         if (_inFlight is not null)
             return;
         if (context.Now >= _nextAt || ((_stops.Count > 0 || _redoFiles.IsOpenFileFull) && Failure is null))

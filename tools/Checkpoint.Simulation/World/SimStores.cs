@@ -17,6 +17,7 @@ public sealed class SimStores(SimWorld world)
     private readonly ContentStore[] _stores = new ContentStore[world.Profile.Hosts];
     private readonly Dictionary<int, Action<SimDisk>> _harms = [];
     private readonly HashSet<int> _flipped = [];
+    private readonly long[] _appendedAt = new long[world.Profile.Hosts];
 
     public SimDisk[] Disks { get; } = [.. Enumerable.Range(0, world.Profile.Hosts).Select(_ => new SimDisk())];
 
@@ -82,19 +83,23 @@ public sealed class SimStores(SimWorld world)
         world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(result)));
     });
 
-    /// <summary>The kernel may get a batch whose answer the host does not live to see.</summary>
-    public void Append(SimHost host, RedoBatch batch) => world.At(Delay() / 4, () =>
+    /// <summary>Appends and their answers keep their order. The kernel may get a batch whose answer the host does not live to see.</summary>
+    public void Append(SimHost host, RedoBatch batch)
     {
-        var failure = host.IsAlive ? TryAppend(_stores[host.Slot], batch) : null;
-        world.At(Delay() / 8, () => world.Step(host, new MachineInput.RedoAppended(failure)));
-    });
+        _appendedAt[host.Slot] = Math.Max(_appendedAt[host.Slot] + 1, world.Time + (Delay() / 4));
+        world.At(_appendedAt[host.Slot] - world.Time, () =>
+        {
+            var failure = host.IsAlive ? TryAppend(_stores[host.Slot], batch) : null;
+            world.At(Millisecond, () => world.Step(host, new MachineInput.RedoAppended(1, failure)));
+        });
+    }
 
     /// <returns>Null on success.</returns>
     public static string? TryAppend(ContentStore store, RedoBatch batch)
     {
         try
         {
-            store.Redo!.Append(batch);
+            store.Redo!.Append([batch]);
             return null;
         }
         catch (IOException e)
