@@ -83,7 +83,7 @@ public sealed class SimStores(SimWorld world)
         world.At(Delay() / 4, () => world.Step(host, new MachineInput.Stored(result)));
     });
 
-    /// <summary>Appends and their answers keep their order. The kernel may get a batch whose answer the host does not live to see.</summary>
+    /// <summary>Appends and their answers keep their order. The kernel may get a batch just before its host dies.</summary>
     public void Append(SimHost host, RedoBatch batch)
     {
         _appendedAt[host.Slot] = Math.Max(_appendedAt[host.Slot] + 1, world.Time + (Delay() / 4));
