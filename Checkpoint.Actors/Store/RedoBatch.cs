@@ -14,4 +14,7 @@ public sealed record RedoReplay(
     long FirstFile, long NextFile, IReadOnlyDictionary<IncarnationId, long> Replayed, IReadOnlyList<IncarnationId> Deleted)
 {
     public static readonly RedoReplay None = new(0, 0, new Dictionary<IncarnationId, long>(), []);
+
+    /// <summary>The bytes that follow incomplete or damaged records.</summary>
+    public long UnreadBytes { get; init; }
 }

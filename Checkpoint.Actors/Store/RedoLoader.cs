@@ -23,13 +23,13 @@ internal sealed class RedoLoader(IEnumerable<StoredCheckpoint> loaded, ContentMe
     {
         var log = new RedoLog(files);
         var nextFile = firstFile;
+        var unreadBytes = 0L;
         try
         {
             foreach (var file in files.List().Where(file => file >= firstFile))
             {
                 nextFile = file + 1;
-                foreach (var record in log.Read(file))
-                    Apply(record.Incarnation, record.Update);
+                unreadBytes += log.Read(file, Apply);
             }
         }
         catch (Exception e)
@@ -39,7 +39,7 @@ internal sealed class RedoLoader(IEnumerable<StoredCheckpoint> loaded, ContentMe
             throw new IOException($"its redo log, which has the last writes, cannot be applied: {e.Message}", e);
         }
 
-        return new(firstFile, nextFile, _replayed, _deleted);
+        return new(firstFile, nextFile, _replayed, _deleted) { UnreadBytes = unreadBytes };
     }
 
     private void Apply(IncarnationId id, LogEntry update)

@@ -37,24 +37,30 @@ public sealed class RedoLog(IRedoFiles files)
         }
     }
 
-    /// <returns>The records up to the first one that is incomplete or damaged.</returns>
-    internal IEnumerable<(IncarnationId Incarnation, LogEntry Update)> Read(long file)
+    /// <summary>Reads the records up to the first one that is incomplete or damaged.</summary>
+    /// <returns>The bytes from that one on.</returns>
+    internal long Read(long file, Action<IncarnationId, LogEntry> take)
     {
         using var stream = files.Read(file);
-        var end = stream.Length;
+        var left = stream.Length;
         var head = new byte[sizeof(uint)];
-        while (stream.ReadAtLeast(head, head.Length, throwOnEndOfStream: false) == head.Length)
+        while (left >= head.Length)
         {
+            stream.ReadExactly(head);
             var length = BinaryPrimitives.ReadUInt32LittleEndian(head);
-            if (length > Math.Min(end - stream.Position, Array.MaxLength) - sizeof(ulong))
-                yield break;
+            if (length > Math.Min(left - head.Length, Array.MaxLength) - sizeof(ulong))
+                break;
             var bytes = new byte[length + sizeof(ulong)];
             stream.ReadExactly(bytes);
             var body = bytes.AsMemory(0, (int)length);
             if (BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(body.Length)) != XxHash3.HashToUInt64(body.Span, file))
-                yield break;
-            yield return Decode(body);
+                break;
+            var from = new WireReader(body);
+            take(from.Incarnation(), LogEntryCodec.Read(ref from));
+            left -= head.Length + bytes.Length;
         }
+
+        return left;
     }
 
     private void Flush(long file)
@@ -75,11 +81,5 @@ public sealed class RedoLog(IRedoFiles files)
         LogEntryCodec.Write(to, update);
         to.PatchU32(head, (uint)(to.Length - start));
         to.U64(XxHash3.HashToUInt64(to.Written.Span[start..], file));
-    }
-
-    private static (IncarnationId Incarnation, LogEntry Update) Decode(ReadOnlyMemory<byte> body)
-    {
-        var from = new WireReader(body);
-        return (from.Incarnation(), LogEntryCodec.Read(ref from));
     }
 }

@@ -56,6 +56,9 @@ public sealed record StoreDirectory(StoreRows Rows, ContentStore Store, StoreCon
             opened = Read(path, memory);
         }
 
+        if (opened.Contents?.Redo.UnreadBytes is > 0 and var unread)
+            warn($"The store in {path} may lack its last writes: {unread} bytes of its redo log are incomplete or damaged, as after a "
+                + "power cut. If there was none, check the disk.");
         if (opened.Contents is not null)
             return opened;
         opened.MoveRedoLog(aside ?? Path.Combine(path, StoreRows.DamagedName));

@@ -88,6 +88,7 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
             Assert.Contains("two", (await CliRun.OfAsync("import", Path.Combine(_directory, "monday"), "--list")).Out);
             accept = [.. monday.Error.Split(' ').SkipWhile(word => word != "--accept-loss").Take(2)];
             Assert.Contains(accept[1], (await RunAsync(host, "status")).Out, StringComparison.Ordinal);
+            Assert.Equal(1, (await ExportAsync(host, "forced", "--force")).ExitCode);
             Assert.Equal(0, (await ExportAsync(host, "tuesday", accept)).ExitCode);
             Assert.Equal(0, (await ExportAsync(host, "unconcerned", "two")).ExitCode);
         }

@@ -99,7 +99,7 @@ public sealed class MirrorSpecs : IAsyncLifetime
         var folder = Path.Combine(Path.GetDirectoryName(First.Hosts.MirrorSocket)!, "mirror");
         var old = Path.Combine(folder, "kept-20200101-000000-000.export");
         await File.WriteAllTextAsync(old, "the last copy");
-        File.SetLastWriteTimeUtc(old, DateTime.UtcNow.AddDays(-400));
+        File.SetLastWriteTimeUtc(old, TimeProvider.System.GetUtcNow().UtcDateTime.AddDays(-400));
 
         First.Hosts.StartMirror("checkpoint.mirror.kept-max=2MiB");
         await CaughtUpAsync(First);

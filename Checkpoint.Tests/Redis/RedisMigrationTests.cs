@@ -172,11 +172,11 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
     {
         _redis.Keys.Clear();
         _redis.Keys["a"] = ["1"];
-        var end = DateTimeOffset.UtcNow.AddMinutes(30);
+        var end = TimeProvider.System.GetUtcNow().AddMinutes(30);
         long endInRedis = 0;
         _redis.Script = command =>
         {
-            var now = DateTimeOffset.UtcNow;
+            var now = TimeProvider.System.GetUtcNow();
             if (command.Split(' ') is ["PEXPIREAT", _, var time])
                 endInRedis = long.Parse(time, CultureInfo.InvariantCulture);
             return command.Split(' ')[0] switch

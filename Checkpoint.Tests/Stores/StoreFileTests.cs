@@ -44,6 +44,25 @@ public sealed class StoreFileTests : IDisposable
         Assert.All(Directory.GetFiles(Store), file => Assert.Equal(StoreFile.Private, File.GetUnixFileMode(file)));
     }
 
+    [Fact(DisplayName = "D1: a redo log applies up to a damaged record, and the host says that it may lack writes")]
+    public void Damaged_redo_log()
+    {
+        LogBody[] bodies =
+            [new LogBody.Created(State), new LogBody.Content(Create(1), default, 0, 0), new LogBody.Content(Create(2), default, 0, 0)];
+        LogEntry[] updates = [.. bodies.Select((body, index) => new LogEntry(index + 1, View: 1, Time: 7, body))];
+        using (var opened = Open())
+            opened.Store.Redo!.Append([new(File: 0, State.Incarnation, updates)]);
+        var path = Path.Combine(Store, "redo-0");
+        var bytes = File.ReadAllBytes(path);
+        bytes[^20] ^= 1;
+        File.WriteAllBytes(path, bytes);
+
+        using var again = Open();
+
+        Assert.Equal(2, Assert.Single(again.Contents!.Checkpoints).Table.Sequence);
+        Assert.Contains("may lack its last writes", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "D5: nothing is committed before the journal is on disk")]
     public void Journal_first()
     {

@@ -75,6 +75,16 @@ public sealed class SessionCodecTests
         }
     }
 
+    [Fact(DisplayName = "A loss is read whatever the length of its names")]
+    public void Loss_of_the_shortest_name()
+    {
+        var to = new WireWriter();
+        LossCodec.Write(to, new(FoundAt: 1, Count: 1, [new CheckpointName("q")]));
+        var from = new WireReader(to.Written);
+
+        Assert.Equal(new CheckpointName("q"), Assert.Single(LossCodec.Read(ref from).Names));
+    }
+
     [Fact(DisplayName = "A vector write keeps its elements, offsets and bytes")]
     public void Write_round_trip()
     {

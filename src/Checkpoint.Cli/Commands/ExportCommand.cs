@@ -148,7 +148,7 @@ public static class ExportCommand
 
             _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
-            if (!forces)
+            if (!(replaces && forces))
                 _report.LastLoss = (await link.AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel)).Last;
         }
 

@@ -18,7 +18,7 @@ public static class LossCodec
     public static Loss Read(ref WireReader from)
     {
         var (foundAt, count) = (from.I64(), from.I32());
-        var names = new CheckpointName[from.Count(sizeof(uint))];
+        var names = new CheckpointName[from.Count(sizeof(ushort))];
         for (var i = 0; i < names.Length; i++)
             names[i] = from.Name();
         return new Loss(foundAt, count, names);
