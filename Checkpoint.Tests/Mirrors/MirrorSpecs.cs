@@ -45,17 +45,23 @@ public sealed class MirrorSpecs : IAsyncLifetime
         leaders.Add(await LeadAsync(Second));
         locks.Add(await CountAsync(Second, expected: 2));
         Assert.Contains("promoted already", (await PromoteAsync(First, Second, "--replace")).Error);
-        await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("alarm mirror mirror1: promoted"));
+        await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("alarm mirror mirror1: promoted, so another"));
+        await First.RunAsync("put", "late", "one", "old site");
+        await Second.RunAsync("put", "late", "one", "new site");
 
         _sites.Mirror.Kill();
         Second.Hosts.StartMirror();
         await CaughtUpAsync(Second);
+        Assert.Contains("content of its own in late,", (await PromoteAsync(Second, First, "--replace")).Error);
+        Assert.Equal("old site", await First.RunAsync("get", "late", "one"));
+        await First.RunAsync("unlink", "late");
         Assert.Contains("add --replace", (await PromoteAsync(Second, First)).Error);
         Assert.Contains("nothing is lost", (await PromoteAsync(Second, First, "--replace")).Out);
         leaders.Add(await LeadAsync(First));
         locks.Add(await CountAsync(First, expected: 3));
         Assert.DoesNotContain("finished", await First.RunAsync("list"));
         await First.RunAsync("put", "finished", "job", "new");
+        Assert.Contains("alarm mirror mirror1: promoted, so it no longer follows", await First.RunAsync("status"));
         await First.RunAsync("drain", "mirror1");
 
         Assert.DoesNotContain("mirror mirror1:", await First.RunAsync("status"));

@@ -47,7 +47,13 @@ public sealed class MovedSpecs : IAsyncLifetime
         Assert.Equal((int)AisStatus.Access, counter.ExitCode);
         Assert.Contains(Cause, counter.Error);
         await First.RunAsync("put", "other", "1", "not moved");
-        await First.RunAsync("export", Path.Combine(First.Hosts.Directory, "old.export"));
+        var file = Path.Combine(First.Hosts.Directory, "old.export");
+        await First.RunAsync("export", file);
+        var import = await CliRun.OfAsync("import", file, "--replace", "--socket", First.Hosts.SocketPath(0), "--timeout", "60s");
+        Assert.Equal("free", await First.RunAsync("get", "seats", "1"));
+        Assert.Equal(ExitCode.Of(AisStatus.Access), import.ExitCode);
+        Assert.Matches("moved to another site: .*seats.*; nothing was changed", import.Error);
+        await First.RunAsync("import", file, "other", "--replace");
         await First.RunAsync("unlink", "spare");
 
         _sites.Mirror.Kill();

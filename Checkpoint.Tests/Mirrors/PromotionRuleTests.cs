@@ -41,6 +41,40 @@ public sealed class PromotionRuleTests
         Assert.All(histories, history => Assert.Equal(Replacement.Refused, PromotionRules.Judge(history, Earlier)));
     }
 
+    [Fact(DisplayName = "M7: what the old site has not handed over is its own, even if the new site has created that name later")]
+    public void Own_by_the_records()
+    {
+        SharedCheckpoint moved = new(new("moved"), ChangedAt: 50, CopiedAt: 100);
+        SharedCheckpoint movedLater = new(new("moved-later"), ChangedAt: 150, CopiedAt: 200);
+        SharedCheckpoint changed = new(new("changed"), ChangedAt: 110, CopiedAt: 100);
+        SharedCheckpoint late = new(new("late"), ChangedAt: 110, CopiedAt: 120);
+
+        var own = PromotionRules.OwnContent([moved, movedLater, changed, late], [moved.Name, movedLater.Name, changed.Name]);
+
+        Assert.Equal([changed.Name, late.Name], own);
+    }
+
+    [Fact(DisplayName = "M7: without a record of the move, what the old site has written since the first copy was created is its own")]
+    public void Own_by_the_times()
+    {
+        SharedCheckpoint moved = new(new("moved"), ChangedAt: 50, CopiedAt: 100);
+        SharedCheckpoint late = new(new("late"), ChangedAt: 110, CopiedAt: 120);
+
+        Assert.Equal([late.Name], PromotionRules.OwnContent([moved, late], []));
+        Assert.Empty(PromotionRules.OwnContent([], []));
+    }
+
+    [Fact(DisplayName = "M6: a host says that another cluster goes on only while it refuses writes, and then warns of ending that")]
+    public void Alarm_of_a_promotion()
+    {
+        MirrorReport back = new("far", MirrorState.Promoted, "", "", HasRound: true, Lag: 0, LagMax: 0);
+        var away = Assert.Single((back with { HasMoved = true }).AlarmsAtHosts);
+
+        Assert.DoesNotContain("another cluster", Assert.Single(back.AlarmsAtHosts).What);
+        Assert.Contains("another cluster", away.What);
+        Assert.Contains("Only if no other site goes on", away.Advice);
+    }
+
     [Fact(DisplayName = "M6: the news of a promotion moves a name, unless that was released after the promoted copy was taken")]
     public void Late_news()
     {

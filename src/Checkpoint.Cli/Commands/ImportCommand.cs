@@ -2,6 +2,7 @@ using System.CommandLine;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Export;
 using Checkpoint.Cli.Files;
+using Checkpoint.Cli.Mirrors;
 using Checkpoint.Cli.Output;
 using Checkpoint.Client;
 
@@ -124,6 +125,8 @@ public static class ImportCommand
                 "name only the missing checkpoints after the file, or add --replace to delete what is there");
         }
 
+        if (present.Count > 0 && !link.IsMirror)
+            await RequireWritableAsync(link, plan, cancel);
         var used = await OpenCheckpoints.FindAsync(link, present, clock, cancel);
         return used.Count == 0
             ? present
@@ -131,6 +134,22 @@ public static class ImportCommand
                 AisStatus.Busy,
                 $"programs have these open, and would keep using the old content: {Names(used)}; nothing was changed",
                 "stop them first, and the Redis clients. If a checkpoint stays open, export it, unlink it, and import again");
+    }
+
+    /// <summary>The old site of a promotion deletes a moved checkpoint, but takes neither its successor nor its backup.</summary>
+    private static async Task RequireWritableAsync(HostLink link, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
+    {
+        // A cluster that has moved checkpoints always lists a mirror.
+        if ((await link.AskAsync<MirrorProtocol.NodeMirrors>(new MirrorProtocol.GetMirrors(), cancel)).Rows.Count == 0)
+            return;
+        var all = await SiteMoves.FindAsync(link, _ => true, cancel);
+        if (all.Intersect(plan.Select(planned => planned.Checkpoint.Name)).ToList() is { Count: > 0 } moved)
+        {
+            throw CliFailure.Refused(
+                AisStatus.Access,
+                $"{MoveRecord.RefusalPrefix} a mirror was promoted, so this site takes no write to {Names(moved)}; nothing was changed",
+                "import these at the site that goes on with them, or name only the other checkpoints after the file");
+        }
     }
 
     private static string Names(IEnumerable<CheckpointName> names) => string.Join(", ", names.Select(name => name.ToString()).Order(StringComparer.Ordinal));

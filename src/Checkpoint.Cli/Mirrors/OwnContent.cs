@@ -4,19 +4,17 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Cli.Mirrors;
 
-/// <summary>
-/// Tells a target's own checkpoints from those that it has handed over. When a checkpoint moves between two sites, the new site creates it
-/// after the last write at the old one. So if the target has written it since, the mirrored one is only a stale copy, or both have changed.
-/// </summary>
+/// <summary>Reads the times by which <see cref="PromotionRules.OwnContent"/> decides.</summary>
 internal sealed class OwnContent(HostLink mirror, HostLink target)
 {
     /// <param name="copy">The mirror's checkpoint of a name that the target has too.</param>
     /// <param name="writes">Of the target's checkpoint. Its sections tell of earlier writes too, but of no deletion.</param>
-    public async Task<bool> IsNewerThanAsync(CheckpointRow copy, WriteHistory writes, CancellationToken cancel)
+    public async Task<SharedCheckpoint> TimesOfAsync(CheckpointRow copy, WriteHistory writes, CancellationToken cancel)
     {
         var copiedAt = await CreationTimeAsync(copy, cancel);
         var detail = await target.CallAsync(client => client.ShowAsync(copy.Name, cancel), cancel);
-        return detail.CreationTimestamp > copiedAt || writes.LastWrite > copiedAt || await LastWriteAsync(detail, cancel) > copiedAt;
+        var lastWrite = Math.Max(writes.LastWrite, await LastWriteAsync(detail, cancel));
+        return new(copy.Name, Math.Max(detail.CreationTimestamp, lastWrite), copiedAt);
     }
 
     /// <summary>A mirror tells it only in the head of a snapshot.</summary>

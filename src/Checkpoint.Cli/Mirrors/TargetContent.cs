@@ -10,8 +10,10 @@ internal sealed class TargetContent(HostLink target, HostLink mirror, PromotionC
 {
     /// <param name="present">The target's checkpoints that would be deleted.</param>
     /// <param name="copies">The mirror's checkpoints that move.</param>
+    /// <param name="moved">The names that the target has handed over to the mirrored cluster.</param>
     /// <exception cref="CliFailure">That would undo writes, and the user has not asked for it.</exception>
-    public async Task RequireReplaceableAsync(List<CheckpointRow> present, List<CheckpointRow> copies, CancellationToken cancel)
+    public async Task RequireReplaceableAsync(
+        List<CheckpointRow> present, List<CheckpointRow> copies, HashSet<CheckpointName> moved, CancellationToken cancel)
     {
         var writes = await WritesOfAsync(present, cancel);
         var verdicts = writes.ToLookup(one => PromotionRules.Judge(one.Value, earlier), one => one.Key);
@@ -26,7 +28,7 @@ internal sealed class TargetContent(HostLink target, HostLink mirror, PromotionC
 
         var written = verdicts[Replacement.OnRequest].ToList();
         if (choices.Names.Length == 0)
-            await RequireNoOwnContentAsync(copies.IntersectBy(written, row => row.Name), writes, cancel);
+            await RequireNoOwnContentAsync(copies.IntersectBy(written, row => row.Name), writes, moved, cancel);
         if (written.Count > 0 && !choices.Replaces)
         {
             throw CliFailure.Refused(
@@ -48,17 +50,16 @@ internal sealed class TargetContent(HostLink target, HostLink mirror, PromotionC
 
     /// <summary>Two sites that mirror each other both have the names that have ever moved between them.</summary>
     private async Task RequireNoOwnContentAsync(
-        IEnumerable<CheckpointRow> copies, Dictionary<CheckpointName, WriteHistory> writes, CancellationToken cancel)
+        IEnumerable<CheckpointRow> copies,
+        Dictionary<CheckpointName, WriteHistory> writes,
+        HashSet<CheckpointName> moved,
+        CancellationToken cancel)
     {
         var content = new OwnContent(mirror, target);
-        List<CheckpointName> own = [];
+        List<SharedCheckpoint> shared = [];
         foreach (var copy in copies)
-        {
-            if (await content.IsNewerThanAsync(copy, writes[copy.Name], cancel))
-                own.Add(copy.Name);
-        }
-
-        if (own.Count > 0)
+            shared.Add(await content.TimesOfAsync(copy, writes[copy.Name], cancel));
+        if (PromotionRules.OwnContent(shared, moved) is { Count: > 0 } own)
         {
             throw CliFailure.Refused(
                 AisStatus.Exist,

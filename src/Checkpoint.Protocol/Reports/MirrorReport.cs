@@ -70,7 +70,8 @@ internal sealed record MirrorReport(string Name, MirrorState State, string Detai
         MirrorState.DiskFailing => $"{LagText}, because its disk fails",
         MirrorState.OtherCluster => "it keeps the copy of another cluster, and does not follow",
         MirrorState.Promoting => "its promotion has begun, and it no longer follows",
-        MirrorState.Promoted => "promoted, so another cluster goes on with its content",
+        MirrorState.Promoted when HasMoved => "promoted, so another cluster goes on with its content",
+        MirrorState.Promoted => "promoted, so it no longer follows",
         _ => $"{LagText}, not connected",
     };
 
@@ -105,7 +106,10 @@ internal sealed record MirrorReport(string Name, MirrorState State, string Detai
     /// <summary>It never names <c>drain</c>, because a host may have the mirror's name.</summary>
     private string AdviceAtHosts => State switch
     {
-        MirrorState.Promoted => $"{AdviceAtMirror}. If that is this site, stop the mirror, and then: checkpoint mirror forget {Name}",
+        MirrorState.Promoted when HasMoved => "use the other site, or promote back. "
+            + $"Only if no other site goes on with the content, stop the mirror, and then: checkpoint mirror forget {Name}",
+        MirrorState.Promoted => $"{AdviceAtMirror}. "
+            + $"If that is this site, as after a promotion back, stop the mirror, and then: checkpoint mirror forget {Name}",
         MirrorState.Following or MirrorState.Copying or MirrorState.OutOfMemory or MirrorState.DiskFailing or MirrorState.OtherCluster
             or MirrorState.Promoting => AdviceAtMirror,
         _ => $"check that the mirror runs, its link and its log. If it is gone for good: checkpoint mirror forget {Name}",
