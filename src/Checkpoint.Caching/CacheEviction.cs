@@ -48,7 +48,9 @@ internal sealed class CacheEviction(
             caches.AddRange(await census.ListOthersAsync(cache, memory).ConfigureAwait(false));
         var total = caches.Sum(size => size.Footprint);
         var missing = Math.Max(memory.MissingFor(footprint), footprint);
-        if (total < missing)
+
+        // Small caches are not the cause, and a neighbour that keeps growing would end every session in them.
+        if (total - missing < memory.MaxBytes / Share)
             return false;
         var amount = missing + Math.Min(total / Share, memory.StepBytes);
         await EvictLargestAsync(cache, caches, amount, "the end of the hosts' memory").ConfigureAwait(false);
