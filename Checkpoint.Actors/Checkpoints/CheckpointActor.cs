@@ -205,7 +205,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
         const string Text = "{0} view {1} term {2}: {3}";
 
         const string DeletedAgain = "it was restored from a store, but the journal says that it was deleted, so it is deleted again. "
-            + "To bring it back from a copy of the store, use 'checkpoint export --store COPY' and 'checkpoint import'";
+            + "To bring it back, import the file kept-*.export in the store's directory, or one of 'checkpoint export --store COPY'";
         if (row is Deleted { Reason: DeletionReason.Unknown } && _machine.WasRestored)
             Log.Warning(Text, _machine.Name, _machine.ViewNumber, _machine.State.Term, DeletedAgain);
         else if (row is Deleted { Reason: DeletionReason.Lost } absent && WasNeverCreated(before.Lives.GetValueOrDefault(absent.Incarnation)))

@@ -36,7 +36,8 @@ public sealed class LastCopySpecs
         var export = Assert.Single(Exports(store));
         Assert.Contains(host.Log, line => line.Contains(export, StringComparison.Ordinal));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(export));
-        Assert.Equal(CliExit.Ok, (await cluster.CommandAsync(0, "import", export, "--replace")).ExitCode);
+        var imported = await cluster.CommandAsync(0, "import", export, "--replace");
+        Assert.True(imported.ExitCode == CliExit.Ok, imported.Error);
         await cluster.AssertSavedAsync(0, "orders");
         await KillAsync(host);
         await StartAsync(cluster);

@@ -37,7 +37,8 @@ internal static class OpenCheckpoints
     {
         List<SessionProtocol.CheckpointDetail> details = [];
         foreach (var name in names)
-            details.Add(await link.CallAsync(client => client.ShowAsync(name, cancel), cancel));
-        return details.FindAll(detail => detail.NumOpeners > 0);
+            if (await link.CallAsync(client => client.TryShowAsync(name, cancel), cancel) is { NumOpeners: > 0 } detail)
+                details.Add(detail);
+        return details;
     }
 }

@@ -168,9 +168,12 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private async Task MakeAsync(Target target, ExportRecord.Checkpoint checkpoint, CancellationToken cancel)
     {
         var link = target.Link;
-        if (replaced.Contains(checkpoint.Name))
+
+        // It may be gone by now, as when a host has restored it and then found its deletion in the journal.
+        if (replaced.Contains(checkpoint.Name)
+            && await link.CallAsync(client => client.TryShowAsync(checkpoint.Name, cancel), cancel) is { } old)
         {
-            if ((await link.CallAsync(client => client.ShowAsync(checkpoint.Name, cancel), cancel)).NumOpeners > 0)
+            if (old.NumOpeners > 0)
                 throw CliFailure.Refused(AisStatus.Busy, $"a program has just opened {checkpoint.Name}", "stop the programs that use it, and import again");
             _deleted.Enqueue(checkpoint.Name); // Also when nobody knows what came of it.
             await link.CallAsync(client => client.UnlinkAsync(checkpoint.Name, cancel), cancel);
