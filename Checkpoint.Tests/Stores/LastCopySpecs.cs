@@ -69,10 +69,11 @@ public sealed class LastCopySpecs
     {
         await using var cluster = WithStore();
         var store = StoreSpecs.StoreOf(cluster, 0);
+
+        // The note of a passivated entity would be a write, whose commit finds the loss.
+        cluster.Settings.Add("checkpoint.entity.passivate-after=10m");
         var host = await StartAsync(cluster);
         await cluster.SaveAsync(0, "orders");
-        await StopAsync(host);
-        host = await StartAsync(cluster);
         await WaitUntilIdleAsync(store);
 
         File.Delete(Path.Combine(store, "content.db"));
