@@ -318,7 +318,9 @@ public sealed class DiskSchedule : ISchedule
     /// <param name="mayLose">That store may have been the only one with an update.</param>
     private void Settle(string when, bool mayLose)
     {
-        for (var round = 0; !World.RunUntil(() => IsSettled() || (_isHarmed && IsStuck()), 20 * Second) || !IsSettled(); round++)
+        // Standbys keep asking for lost checkpoints, so a host rests only just after a tick, which a multiple of its interval would miss.
+        var interval = (HasStandbys ? 7 : 20) * Millisecond;
+        for (var round = 0; !World.RunUntil(() => IsSettled() || (_isHarmed && IsStuck()), 20 * Second, interval) || !IsSettled(); round++)
         {
             if (round > 2 || !IsStuck() || !_isHarmed)
                 World.Checker.Fail("L1", $"{when}: {string.Join("; ", World.Alive.Select(host => $"{host.Id} {host.Machine.Serves} misses {host.Machine.MissingStores.Length}"))}");

@@ -160,14 +160,14 @@ public sealed partial class SimWorld
     }
 
     /// <summary>Until the condition holds, or the time is over.</summary>
-    public bool RunUntil(Func<bool> condition, long timeMax)
+    public bool RunUntil(Func<bool> condition, long timeMax, long interval = 20 * Millisecond)
     {
         var end = Time + timeMax;
         while (!condition())
         {
             if (Time >= end)
                 return false;
-            RunUntil(Math.Min(end, Time + (20 * Millisecond)));
+            RunUntil(Math.Min(end, Time + interval));
         }
 
         return true;
