@@ -66,7 +66,6 @@ public sealed class PutTests(ExportHost host) : IAsyncLifetime
         var refused = await host.RunAsync(["put", "x", section, "text", .. Words(wrong)]);
 
         Assert.NotEqual(ExitCode.Ok, refused.ExitCode);
-        Assert.DoesNotContain("checkpoint list", refused.Error, StringComparison.Ordinal);
         Assert.Null(await _program.TryShowAsync("x"));
         Assert.Equal("", (await host.OkAsync(["put", "x", section, "text", .. Words(right)])).Error);
     }

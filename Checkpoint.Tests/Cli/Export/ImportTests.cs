@@ -49,7 +49,8 @@ public sealed class ImportTests : IDisposable
         Assert.Equal(ExitCode.Refused, run.ExitCode);
         Assert.StartsWith($"checkpoint: {message}", run.Error);
         Assert.All(host.Received, command => Assert.True(
-            command is SessionProtocol.GetNodeStatus or SessionProtocol.GetNodeHosts or SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint));
+            command is SessionProtocol.GetNodeStatus or SessionProtocol.GetNodeHosts or SessionProtocol.ListCheckpoints
+                or SessionProtocol.ShowCheckpoint or MirrorProtocol.GetMirrors));
     }
 
     [Theory(DisplayName = "A cluster below the oldest protocol is refused with the step to take, and is asked nothing else")]

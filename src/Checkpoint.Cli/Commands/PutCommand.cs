@@ -133,11 +133,6 @@ public static class PutCommand
                 throw section.IsDefault
                     ? CliFailure.Refused(AisStatus.NotExist, $"no checkpoint {name}", DefaultSectionAdvice)
                     : Invalid("with --max-sections 1 a checkpoint has only the default section", "name the section \"\", or allow more");
-            if (attributes.Flags.IsCollocated() && !attributes.Flags.IsSynchronous())
-                throw CliFailure.Refused(
-                    AisStatus.NotExist,
-                    $"{name} would have no active replica, which only a program can set; nothing was created",
-                    "leave out --collocated");
             if ((ulong)data.Length > attributes.MaxSectionSize)
                 throw Invalid($"{data.Length} bytes are above max-section-size {attributes.MaxSectionSize}", "raise --max-section-size");
             if ((ulong)section.Length > attributes.MaxSectionIdSize)
