@@ -22,6 +22,7 @@ public sealed class HttpEndpoint : IDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private readonly Socket _listener;
+    private readonly HttpReaders _readers;
     private readonly Func<HttpRequest, HttpAnswer> _answer;
     private readonly TimeProvider _clock;
     private readonly object _gate = new();
@@ -31,9 +32,9 @@ public sealed class HttpEndpoint : IDisposable
     /// <param name="answer">Called on the connections' threads; may wait for as long as a request may take.</param>
     /// <exception cref="SocketException">The address is not this machine's, or its port is in use.</exception>
     /// <exception cref="OutOfMemoryException">No thread is left.</exception>
-    public HttpEndpoint(IPEndPoint at, Func<HttpRequest, HttpAnswer> answer, TimeProvider clock)
+    public HttpEndpoint(IPEndPoint at, HttpReaders readers, Func<HttpRequest, HttpAnswer> answer, TimeProvider clock)
     {
-        (_answer, _clock) = (answer, clock);
+        (_readers, _answer, _clock) = (readers, answer, clock);
         _listener = new Socket(at.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
@@ -109,7 +110,7 @@ public sealed class HttpEndpoint : IDisposable
         {
             var (request, refusal) = Receive(connection, since);
             var answer = refusal ?? (request!.Method is "GET" or "HEAD"
-                ? Answer(request with { At = (IPEndPoint?)connection.LocalEndPoint })
+                ? AnswerPeer(connection, request with { At = (IPEndPoint?)connection.LocalEndPoint })
                 : new HttpAnswer(405, "only GET and HEAD\n"));
             Send(connection, answer.Encode(withBody: request?.Method != "HEAD"), since);
             connection.Shutdown(SocketShutdown.Send);
@@ -123,6 +124,12 @@ public sealed class HttpEndpoint : IDisposable
         {
             End(connection);
         }
+    }
+
+    private HttpAnswer AnswerPeer(Socket connection, HttpRequest request)
+    {
+        var peer = ((IPEndPoint)connection.RemoteEndPoint!).Address;
+        return _readers.Contains(peer) ? Answer(request) : HttpReaders.AnswerStranger(peer, request.Path, () => Answer(request));
     }
 
     private HttpAnswer Answer(HttpRequest request)

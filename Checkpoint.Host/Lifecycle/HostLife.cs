@@ -172,7 +172,7 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         try
         {
             var guard = new ContentGuard(_options.SecretFile.Length > 0 ? _options.SecretFile : Path.Combine(_options.DataDirectory, DataDirectory.PageSecretName));
-            var http = new HttpEndpoint(endpoint, new HostPages(_state, guard).Answer, clock);
+            var http = new HttpEndpoint(endpoint, _options.Http.Readers, new HostPages(_state, guard).Answer, clock);
             _state.Http = http.Address;
             log.Write(new Info(null, typeof(HttpEndpoint), $"metrics and probes are at http://{http.Address}"));
             return http;

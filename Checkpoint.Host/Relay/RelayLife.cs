@@ -25,7 +25,7 @@ internal static class RelayLife
         var connector = options.Connector(Warn);
         using var relay = Open($"gateway.socket {options.Gateway.SocketPath}", () => new RelayServer(options, connector, log, clock));
         using var http = options.Http.Endpoint is { } endpoint
-            ? Open($"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, new RelayPages(relay).Answer, clock))
+            ? Open($"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, options.Http.Readers, new RelayPages(relay).Answer, clock))
             : null;
         if (http is not null)
             log.Info("metrics and probes are at http://{0}", http.Address);

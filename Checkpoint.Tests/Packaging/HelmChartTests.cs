@@ -68,6 +68,19 @@ public sealed class HelmChartTests
         Assert.Contains("--set=checkpoint.redis.endpoint=\"[::]:6379\"\n", manifest, StringComparison.Ordinal);
     }
 
+    [NeedsFact(Helm, DisplayName = "Only named networks may read the metrics, and a PodMonitor that could read none is refused")]
+    [Trait("Category", "Long")]
+    public async Task Readers()
+    {
+        Assert.DoesNotMatch("READERS", await RenderAsync("hosts=3"));
+        Assert.Matches("CHECKPOINT_HTTP_READERS, value: \"10.1.0.0/16,::/0\"", await RenderAsync("metrics.readers={10.1.0.0/16,::/0}"));
+
+        var script = Repository.PathOf("packaging/helm/render.sh");
+        var run = await NativeRun.OfAsync(script, ["--set", "metrics.podMonitor=true"], socket: "", TimeSpan.FromMinutes(10));
+
+        Assert.Contains("metrics.podMonitor needs metrics.readers", run.Error, StringComparison.Ordinal);
+    }
+
     [NeedsFact(Helm, DisplayName = "Every image names its registry, because CRI-O can refuse a short name")]
     [Trait("Category", "Long")]
     public async Task Registries()

@@ -30,6 +30,17 @@ public sealed class ImageScriptTests : IDisposable
         Assert.Equal(new NativeRun(0, $"host {added}{arguments}\n", ""), run);
     }
 
+    [Fact(DisplayName = "The entry point passes the readers of the HTTP endpoint on as a list")]
+    public async Task HttpReaders()
+    {
+        var script = Repository.Read("packaging/container/start.sh")
+            .Replace("/usr/lib/checkpoint/checkpointd", "echo", StringComparison.Ordinal);
+
+        var run = await BashAsync(["-c", $"CHECKPOINT_HTTP_READERS='10.0.0.0/8, ::/0'\n{script}", "start.sh", "--config=a"]);
+
+        Assert.Equal(new NativeRun(0, "--set=checkpoint.http.readers=[\"10.0.0.0/8\",\"::/0\"] --config=a\n", ""), run);
+    }
+
     [Fact(DisplayName = "The root gets CA certificates, and is upgraded from the security archive")]
     public async Task SecurityUpdates()
     {

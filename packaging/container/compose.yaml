@@ -10,7 +10,7 @@ x-host: &host
   restart: on-failure
   # Above checkpoint.shutdown-timeout (40 s): a host that stops hands over first.
   stop_grace_period: 60s
-  environment:
+  environment: &environment
     PGPASSFILE: /etc/checkpoint/tls/journal.pgpass
   depends_on:
     journal:
@@ -75,6 +75,10 @@ services:
       - --set=checkpoint.tls.key=/etc/checkpoint/tls/ckpt-a.key
     # The live page and metrics of one of them, for this machine.
     ports: ["127.0.0.1:4713:4713"]
+    environment:
+      <<: *environment
+      # Each container engine forwards that port from another address, so the 127.0.0.1 above is the guard.
+      CHECKPOINT_HTTP_READERS: 0.0.0.0/0
 
   ckpt-b:
     <<: *host

@@ -2,6 +2,7 @@
 # The image's entry point. It becomes checkpointd, with the same arguments. With a password, that host also serves Redis clients on port 6379.
 #   CHECKPOINT_REDIS_PASSWORD, or CHECKPOINT_REDIS_PASSWORD_FILE   the password of the user "default"
 #   CHECKPOINT_REDIS_CERTIFICATE, _KEY, _PLAIN_TCP, _ANNOUNCE      these keys of checkpoint.redis
+#   CHECKPOINT_HTTP_READERS                                        checkpoint.http.readers, separated by commas
 # The variables override the host's file, and a --set among the arguments overrides the variables.
 # Without --config, that file is /etc/checkpoint/node.conf.
 set -euo pipefail
@@ -56,6 +57,12 @@ pass_on CHECKPOINT_REDIS_CERTIFICATE certificate
 pass_on CHECKPOINT_REDIS_KEY key
 pass_on CHECKPOINT_REDIS_PLAIN_TCP plain-tcp
 pass_on CHECKPOINT_REDIS_ANNOUNCE announce
+
+# Compose and the chart use this variable and not the key, which an image of 0.9 would refuse.
+if [ -n "${CHECKPOINT_HTTP_READERS-}" ]; then
+  readers=${CHECKPOINT_HTTP_READERS// /}
+  settings+=("--set=checkpoint.http.readers=[\"${readers//,/\",\"}\"]")
+fi
 
 # The host's own message names keys, and someone who gave only a password needs the names of the variables.
 if [[ ${settings[*]} == *redis.endpoint=* && ! "${settings[*]} $*" =~ redis\.(certificate|plain-tcp)= ]]; then

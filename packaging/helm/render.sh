@@ -66,7 +66,8 @@ fi
 
 helm lint --quiet --strict "$chart"
 # The defaults leave the optional parts out.
-helm lint --quiet --strict "$chart" --set redis.usersSecret=users,redis.proxy.replicas=2,tls.issuerRef.name=issuer,metrics.podMonitor=true
+helm lint --quiet --strict "$chart" --set redis.usersSecret=users,redis.proxy.replicas=2,tls.issuerRef.name=issuer \
+  --set 'metrics.podMonitor=true,metrics.readers={10.244.0.0/16}'
 
 # A manifest cannot look up which tag an installation runs, so it keeps the one that `podman build --tag checkpointd` gives.
 update kubernetes.yaml render "Three hosts in Kubernetes. They need the image, and the secret tls in the namespace checkpoint." \

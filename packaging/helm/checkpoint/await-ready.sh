@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Waits until all hosts are ready at the same time, and prints why they are not. The Job checkpoint-ready runs it, and limits its time.
+# Waits until all hosts are ready at the same time, and prints those that are not. The Job checkpoint-ready runs it, and limits its time.
 # usage: await-ready.sh PORT HOST...
 set -u
 port=$1

@@ -69,7 +69,9 @@ redis:
     image: docker.io/library/haproxy:3.2
 
 metrics:
-  # Creates a PodMonitor for the Prometheus Operator.
+  # The addresses or networks that may read the metrics and the live page, for example [10.244.0.0/16]. Others get only the probes.
+  readers: []
+  # Creates a PodMonitor for the Prometheus Operator. It needs readers.
   podMonitor: false
   # The labels by which your Prometheus selects the PodMonitor.
   labels: {}

@@ -5,6 +5,9 @@
 {{- if and .Values.metrics.labels (not .Values.metrics.podMonitor) }}
   {{- fail "metrics.labels needs metrics.podMonitor=true" }}
 {{- end }}
+{{- if and .Values.metrics.podMonitor (not .Values.metrics.readers) }}
+  {{- fail "metrics.podMonitor needs metrics.readers: the network of Prometheus, as in --set 'metrics.readers={10.244.0.0/16}'" }}
+{{- end }}
 {{- if not (or .Values.redis.tls .Values.redis.usersSecret) }}
   {{- fail "redis.tls=false needs redis.usersSecret" }}
 {{- end }}

@@ -94,6 +94,9 @@ spec:
             - name: POD_IP
               valueFrom:
                 fieldRef: { fieldPath: status.podIP }
+            {{- with .Values.metrics.readers }}
+            - { name: CHECKPOINT_HTTP_READERS, value: {{ join "," . | quote }} }
+            {{- end }}
             {{- if ne $user "471" }}
             # Only the image's own user may write to /run/checkpoint, and an emptyDir there would stop `kubectl drain`.
             - { name: CHECKPOINT_SOCKET, value: /var/lib/checkpoint/checkpoint.sock }
