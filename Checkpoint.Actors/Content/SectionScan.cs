@@ -48,6 +48,18 @@ internal static class SectionScan
     /// <summary>Whether the record is the header of a section that does not lie before the cursor.</summary>
     public static bool IsListed(PageRecord record, uint cursor) => record.Page == PageRecord.Header && Reverse(record.Hash) >= cursor;
 
+    /// <summary>The sections of one step, sorted so that all hosts have them in the same order.</summary>
+    public static (List<SectionId> Ids, uint Next) IdsAt(SectionTable table, uint cursor)
+    {
+        var (number, next) = PartAt(cursor, table.Records.Parts.Count);
+        List<SectionId> ids = [];
+        foreach (var record in table.Records.Parts[number].Records)
+            if (IsListed(record, cursor))
+                ids.Add(new(record.Id.ToArray()));
+        ids.Sort(static (left, right) => left.Bytes.Span.SequenceCompareTo(right.Bytes.Span));
+        return (ids, next);
+    }
+
     /// <returns>The next cursor.</returns>
     private static uint ListPart(SectionTable table, uint cursor, WireWriter page, out int records)
     {

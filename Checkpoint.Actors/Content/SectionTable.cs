@@ -92,7 +92,14 @@ public sealed class SectionTable
     internal long LastCreation => Math.Max(_filledAt, _createdAt);
 
     /// <summary>No later update has deleted this section.</summary>
-    internal long LastDeletionOf(SectionId id) => Math.Max(_filledAt, _recentDeletions?.LastOf(new RecordKey(id.Bytes.Span).Hash) ?? 0);
+    internal long LastDeletionOf(SectionId id) => Math.Max(_filledAt, _recentDeletions?.LastOf(StableHash.Of64(id.Bytes.Span)) ?? 0);
+
+    /// <summary>As <see cref="LastDeletionOf"/>. From now on, the deletions of other sections do not raise the answer.</summary>
+    internal long WatchDeletionOf(SectionId id)
+    {
+        (_recentDeletions ??= new()).Watch(StableHash.Of64(id.Bytes.Span));
+        return LastDeletionOf(id);
+    }
 
     /// <summary>What a section adds to <see cref="FootprintBytes"/>.</summary>
     public static long FootprintOf(int idLength, long size) => SectionPages.FootprintOf(idLength, size);
@@ -212,7 +219,7 @@ public sealed class SectionTable
     {
         switch (op)
         {
-            case ContentOp.Transaction { Changes.Count: > LookedAtMax }:
+            case ContentOp.Transaction { Changes.Count: > LookedAtMax } or ContentOp.Transaction { DeletesAll: true }:
                 return ContentWork.Of(op);
             case ContentOp.Transaction transaction:
                 Prefetch(transaction);
@@ -295,7 +302,7 @@ public sealed class SectionTable
     internal void OnCreated() => _createdAt = Sequence;
 
     internal void OnDeleted(SectionId id, bool isRedisKey) =>
-        (_recentDeletions ??= new()).Add(new RecordKey(id.Bytes.Span).Hash, Sequence, isRedisKey);
+        (_recentDeletions ??= new()).Add(StableHash.Of64(id.Bytes.Span), Sequence, isRedisKey);
 
     internal void RememberDeletion(SectionChange deletion) => (_deletions ??= new()).Add(Sequence, deletion);
 

@@ -11,6 +11,11 @@ internal sealed class TableUpdate
     /// <summary>The work of a step of <see cref="Memory.RecordHashTable.RemovePages"/> besides the bytes that it copies.</summary>
     private const int RemovalWork = 256;
 
+    /// <summary>The memory that the <see cref="Changes"/> of a flush may take, which is enough for about 250,000 keys.</summary>
+    private const int FlushedMaxBytes = 64 << 20;
+
+    private const int ChangeOverheadBytes = 256;
+
     private readonly SectionTable _table;
     private readonly long _wallTime;
     private readonly IEnumerator<long> _steps;
@@ -35,6 +40,9 @@ internal sealed class TableUpdate
 
     /// <summary>What trackers are told, when it is done.</summary>
     public IReadOnlyList<SectionChange> Changes => _changes;
+
+    /// <summary>It has deleted too many sections to list them, so <see cref="Changes"/> is empty.</summary>
+    public bool IsUnlisted { get; private set; }
 
     public long Sequence { get; }
 
@@ -124,6 +132,33 @@ internal sealed class TableUpdate
                 yield return work;
             yield return WorkOf(id);
         }
+
+        _isBookkeeping = false;
+        if (transaction.DeletesAll)
+            foreach (var work in DeleteAll())
+                yield return work;
+    }
+
+    private IEnumerable<long> DeleteAll()
+    {
+        var cursor = 0u;
+        var listedBytes = 0L;
+        do
+        {
+            (var ids, cursor) = SectionScan.IdsAt(_table, cursor);
+            yield return ContentWork.Of(1, (long)ids.Count * ChangeOverheadBytes);
+            foreach (var id in ids.Where(id => !id.IsDefault))
+            {
+                foreach (var work in Change(new ContentOp.DeleteSection(id), id))
+                    yield return work;
+                listedBytes += ChangeOverheadBytes + id.Length;
+                IsUnlisted = listedBytes > FlushedMaxBytes;
+                if (IsUnlisted)
+                    _changes.Clear();
+                yield return WorkOf(id);
+            }
+        }
+        while (cursor != 0);
     }
 
     private IEnumerable<long> EachSection(ContentOp op)

@@ -94,6 +94,7 @@ internal sealed class TransactionCheck
             Messages = _transaction.Messages,
             Bookkeeping = _transaction.Bookkeeping,
             Events = _transaction.Events,
+            DeletesAll = _transaction.DeletesAll && (_sections.Count > 0 || changes.Count > 0),
         };
         yield return new(ContentResult.Ok, concrete.IsEmpty ? null : concrete, _check.GrowthBytes);
     }

@@ -149,6 +149,9 @@ public static class ReplicaAgentProtocol
 
         /// <summary>The update, if it has keyspace events.</summary>
         internal ContentOp.Transaction? Announcing { get; init; }
+
+        /// <summary>It has too many changes to list them, so a tracker that needs those gets a gap.</summary>
+        internal bool IsUnlisted { get; init; }
     }
 
     /// <summary>Pushed to trackers when the incarnation no longer exists here.</summary>

@@ -28,6 +28,9 @@ public static class ContentWork
     public static int ElementsOf(ContentOp op) => op switch
     {
         ContentOp.Write write => write.Elements.Count,
+
+        // The number is unknown, so a flush counts as the largest change, which hides all sections until it is applied.
+        ContentOp.Transaction { DeletesAll: true } => ContentOp.Transaction.LargeCountMax,
         ContentOp.Transaction transaction => transaction.Changes.Count,
         ContentOp.ExpireSections expire => expire.Ids.Count,
         ContentOp.DeleteEphemeral owned => owned.Ids.Count,

@@ -78,15 +78,54 @@ public sealed class RedisWatchTests() : ConnectedRedisTests(2)
         Assert.Equal("$150", await Client.SayAsync("GET balance"));
     }
 
-    [Theory(DisplayName = "A host that has forgotten the deletions since the WATCH aborts the transaction")]
-    [InlineData(20_000, false)]
-    [InlineData(70_000, true)]
-    public async Task Forgotten(int deletions, bool aborts)
+    [Theory(DisplayName = "However many other keys are deleted since the WATCH, only a write of the watched key aborts")]
+    [InlineData("PING", false)]
+    [InlineData("SET k 1; PING; DEL k", true)]
+    public async Task Busy(string commands, bool aborts)
     {
         using var writer = await Cluster.ConnectAsync(1);
         await Client.SayAsync("WATCH k");
 
-        await writer.CallAsync("EVAL", $"for n = 1, {deletions} do redis.call('set', n, 1) redis.call('del', n) end", "0");
+        await writer.SayAsync(commands);
+        await writer.CallAsync("EVAL", "for n = 1, 70000 do redis.call('set', n, 1) redis.call('del', n) end", "0");
+
+        Assert.Equal(!aborts, (await Client.SayAsync(Transaction)).EndsWith(Success, StringComparison.Ordinal));
+    }
+
+    [Fact(DisplayName = "A host that has forgotten both the watch and the deletions assumes that the key was deleted")]
+    public void Forgotten()
+    {
+        var deletions = new RecentDeletions();
+        deletions.Watch(0);
+        deletions.Add(0, sequence: 7, isRedisKey: true);
+
+        for (var other = 1UL; other <= 70_000; other++)
+        {
+            deletions.Watch(other);
+            deletions.Add(other, sequence: 8, isRedisKey: true);
+            Assert.InRange(deletions.LastOf(0), 7, 8);
+        }
+
+        Assert.Equal(8, deletions.LastOf(0));
+    }
+
+    [Theory(DisplayName = "EXEC gives an error, and no nil that invites a retry, if keys of another database are watched")]
+    [InlineData("WATCH k; SELECT 1")]
+    [InlineData("WATCH k; SELECT 1; WATCH k; SELECT 0")]
+    public async Task Other_database(string commands) =>
+        Assert.EndsWith("another database are watched; $(nil)", await Client.SayAsync($"{commands}; MULTI; SET a 1; EXEC; GET a"));
+
+    [Theory(DisplayName = "A transaction that watches very many absent keys aborts only if one of them was written")]
+    [InlineData("other", false)]
+    [InlineData("k0", true)]
+    [Trait("Category", "Long")]
+    public async Task Many(string written, bool aborts)
+    {
+        using var writer = await Cluster.ConnectAsync(1);
+        await Client.CallAsync(["WATCH", .. Enumerable.Range(0, 60_000).Select(number => $"k{number}")]);
+
+        await writer.SayAsync($"SET {written} 1; PING; DEL {written}");
+        await writer.CallAsync("EVAL", "for n = 1, 30000 do redis.call('set', n, 1) redis.call('del', n) end", "0");
 
         Assert.Equal(!aborts, (await Client.SayAsync(Transaction)).EndsWith(Success, StringComparison.Ordinal));
     }

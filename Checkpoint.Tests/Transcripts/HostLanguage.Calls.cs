@@ -43,6 +43,8 @@ internal sealed partial class HostLanguage
             ["purge", .. var sections, "as", var sequence, "at", var host, "with", "priority", "for", var time] =>
                 (host, Purging(sections, sequence, host, asksPriority: true, Number(time) * Millisecond)),
             ["burst", var name, "of", var count, "at", var host] => (host, Change($"{name}/s", host, _ => Burst((int)Number(count)))),
+            ["flush", var name, "at", var host] =>
+                (host, Change($"{name}/s", host, _ => new ContentOp.Transaction([], []) { Events = [], DeletesAll = true })),
             ["remove", var section, "at", var host] => (host, Change(section, host, id => new ContentOp.DeleteSection(id))),
             ["read", .. var sections, "at", var host] => (host, Reading(sections)),
             ["list", var name, "at", var host] => (host, Query(Find(name), new QueryBody.List(SectionsChosen.Any, 0))),

@@ -28,6 +28,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   100 times CALL               all at once, and nobody waits; equal answers in a row take one line
 ///   for 100 ms CALL              once in each millisecond; one line counts the answers
 ///   burst x of 200 at a          one transaction creates so many sections, which expire at once; "create x at a deep" has room for them
+///   flush x at a                 as FLUSHDB
 ///   purge x/s x/t as 4,5 at a [with priority [for 900]]     a transaction that is checked in slices deletes these, if they have those sequences
 ///   own x/s at a                 an ephemeral section              owner x/s at a           whose it is, and for how long at least
 ///   list x at a                  its sections                      synchronize x at a

@@ -17,7 +17,8 @@ internal static class AwaitedCommits
     /// <summary>Whether it may fill or empty a key for which a client waits. A large transaction is not searched, because that takes long.</summary>
     public static bool ConcernsWaiters(ContentOp op) =>
         op is ContentOp.Transaction transaction
-        && (transaction.Count > ContentOp.Transaction.CountMax || transaction.Changes.Any(change => change is ContentOp.DeleteSection || MayAddElements(change)));
+        && (transaction.DeletesAll || transaction.Count > ContentOp.Transaction.CountMax
+            || transaction.Changes.Any(change => change is ContentOp.DeleteSection || MayAddElements(change)));
 
     public static void Ask(MachineContext context, View view, Replica replica, long sequence)
     {

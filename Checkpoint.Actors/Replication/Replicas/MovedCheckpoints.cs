@@ -49,7 +49,8 @@ internal sealed class MovedCheckpoints(Replicas replicas)
     private static bool CanMove(Replica replica) => !replica.IsJournal && ServiceCheckpoints.TreatmentOf(replica.Name).IsMirrored;
 
     /// <summary>Redis confirms reads and publishes with transactions that change nothing, and a session that ends must clean up.</summary>
-    private static bool IsWrite(ContentOp op) => op is not (ContentOp.Transaction { Changes.Count: 0 } or ContentOp.DeleteEphemeral);
+    private static bool IsWrite(ContentOp op) =>
+        op is not (ContentOp.Transaction { Changes.Count: 0, DeletesAll: false } or ContentOp.DeleteEphemeral);
 
     private static ContentResult Undecided(Replica replica, string why) =>
         new(AisStatus.TryAgain, $"nothing was applied: it is not known whether {replica.Name} has moved to another site, because {why}");

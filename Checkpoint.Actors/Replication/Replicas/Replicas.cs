@@ -419,6 +419,7 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
                     {
                         Messages = messages,
                         Announcing = announcing,
+                        IsUnlisted = made is { IsUnlisted: true },
                     }));
     }
 

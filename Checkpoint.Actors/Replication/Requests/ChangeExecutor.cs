@@ -55,7 +55,7 @@ internal sealed class ChangeExecutor(
     public static bool IsLong(Replica replica, ContentOp op) => op switch
     {
         ContentOp.Write write => ContentWork.Of(write.Elements.Count, 0) > replica.StepWorkMax,
-        ContentOp.Transaction transaction => ContentWork.Of(transaction.Count, 0) > replica.StepWorkMax,
+        ContentOp.Transaction transaction => transaction.DeletesAll || ContentWork.Of(transaction.Count, 0) > replica.StepWorkMax,
         _ => false,
     };
 

@@ -112,7 +112,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     /// <summary>The last update that may have deleted the section, and the last one that this host has applied.</summary>
     public (long Deleted, long Applied) LastDeletionOf(IncarnationId incarnation, SectionId id) =>
         replicas.Find(incarnation) is { IsFull: true, IsSetAside: false, IsDeleted: false, Table: { } table } replica
-            ? (table.LastDeletionOf(id), replica.IsPublishing ? table.Sequence - 1 : table.Sequence)
+            ? (table.WatchDeletionOf(id), replica.IsPublishing ? table.Sequence - 1 : table.Sequence)
             : (long.MaxValue, 0);
 
     /// <summary>Sections as they are committed here. After a lookup of them, that state is at least as new as the lookup's.</summary>

@@ -60,7 +60,8 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
         var position = update.Position;
         var messages = WantsMessages ? update.Messages : [];
         var announcing = WantsMessages ? update.Announcing : null;
-        if (_isCatchingUp || (isOwn && !WantsOwnUpdates) || (update.Changes.Count == 0 && messages.Count == 0 && announcing is null))
+        var isEmpty = update is { Changes.Count: 0, IsUnlisted: false } && messages.Count == 0 && announcing is null;
+        if (_isCatchingUp || (isOwn && !WantsOwnUpdates) || isEmpty)
             return null;
         if (_credit == 0 || _gapPosition is not null)
         {
@@ -69,6 +70,8 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
         }
 
         _credit--;
+        if (update.IsUnlisted && announcing is null)
+            return new SessionProtocol.Gap(id, position);
         var changed = new SessionProtocol.Changed(id, position, update.Changes)
         {
             Messages = messages,

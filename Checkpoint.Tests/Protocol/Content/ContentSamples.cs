@@ -39,6 +39,7 @@ internal static class ContentSamples
         {
             Events = [0, 0, 0, 0, 3, 0, 0, 0, .. "del"u8],
         }),
+        ("v11-flush", new ContentOp.Transaction([], []) { Events = [], DeletesAll = true }),
         ("if-unchanged", new ContentOp.IfUnchanged(12, new ContentOp.DeleteSection(A))),
         ("delete-ephemeral", new ContentOp.DeleteEphemeral(Owner.Session, [A, Binary])),
     ];

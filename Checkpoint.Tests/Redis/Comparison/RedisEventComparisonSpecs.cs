@@ -57,6 +57,16 @@ public sealed class RedisEventComparisonSpecs : IAsyncLifetime
         List<string> differences = [];
         foreach (var line in Pipelines.Split('\n'))
             await CompareAsync([.. line.Split("; ").Select(command => command.Split(' '))], ignored: null);
+
+        // The flags $ and E stay, because the end of each pipeline needs them.
+        foreach (var flag in "glshztKA")
+        {
+            await SetFlagsAsync($"$E{flag}");
+            foreach (var line in Pipelines.Split('\n').Prepend("FLUSHALL"))
+                await CompareAsync([.. line.Split("; ").Select(command => command.Split(' '))], ignored: null);
+        }
+
+        await SetFlagsAsync("KEA");
         var rules = new ReplyRules(isOld: true);
         for (var seed = 0; seed < Seeds; seed++)
         {
@@ -69,6 +79,12 @@ public sealed class RedisEventComparisonSpecs : IAsyncLifetime
         }
 
         Assert.True(differences.Count == 0, $"{differences.Count} differences:\n{string.Join('\n', differences.Take(20))}");
+
+        async Task SetFlagsAsync(string flags)
+        {
+            var commands = $"CONFIG SET notify-keyspace-events {flags}; CONFIG GET notify-keyspace-events";
+            Assert.Equal(await theirs.SayAsync(commands), await ours.SayAsync(commands));
+        }
 
         async Task CompareAsync(string[][] commands, string? ignored)
         {
@@ -87,7 +103,8 @@ public sealed class RedisEventComparisonSpecs : IAsyncLifetime
         List<string> heard = [];
         while (heard.LastOrDefault() != "__keyevent@0__:set the-end")
             heard.Add(string.Join(' ', (await subscriber.ReadAsync()).Items!.TakeLast(2).Select(part => part.Text)));
-        var compared = heard.SkipLast(2).Where(message => ignored is null || !message.Contains(ignored, StringComparison.Ordinal));
+        var compared = heard.Where(message => !message.Contains("the-end", StringComparison.Ordinal))
+            .Where(message => ignored is null || !message.Contains(ignored, StringComparison.Ordinal));
         return string.Join(", ", compared).Replace("__keyspace@0__", "K").Replace("__keyevent@0__", "E");
     }
 }

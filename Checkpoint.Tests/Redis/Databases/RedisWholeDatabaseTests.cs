@@ -1,3 +1,5 @@
+using Checkpoint.Tests.Cluster;
+
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>Commands on all keys see or delete each write of another client whole.</summary>
@@ -94,29 +96,43 @@ public sealed class RedisWholeDatabaseTests() : ConnectedRedisTests(2)
         Assert.Equal("*[$kept]", await Client.SayAsync("KEYS *"));
     }
 
-    [Fact(DisplayName = "A host that cannot read its replica refuses KEYS and FLUSHDB")]
+    [Fact(DisplayName = "A host that cannot read its replica refuses KEYS")]
     public async Task Quarantined()
     {
         await Client.SayAsync("SET a 1");
         Host.IsQuarantined = true;
 
         Assert.StartsWith("-TRYAGAIN", await Client.SayAsync("KEYS *"));
-        Assert.StartsWith("-TRYAGAIN", await Client.SayAsync("FLUSHDB"));
     }
 
-    [Fact(DisplayName = "A flush of more keys than one commit takes leaves none, whatever is written during its steps")]
+    [Fact(DisplayName = "A flush of more keys than a transaction may name is one commit, and leaves none")]
     [Trait("Category", "Long")]
     public async Task Large_flush()
     {
-        using var writer = await Cluster.ConnectAsync(1);
         await FillAsync(270_000);
-        var release = await Cluster.HoldCommitAsync(Client, "FLUSHDB");
+        var commits = Host.Commits.Count;
 
-        await writer.CallAsync(["MSET", .. Enumerable.Range(0, 10_000).SelectMany(number => new[] { $"new{number}", "1" })]);
+        Assert.Equal("+OK; :0", await Client.SayAsync("FLUSHDB; DBSIZE"));
+        Assert.Equal(commits + 1, Host.Commits.Count);
+    }
+
+    [Fact(DisplayName = "A flush deletes the writes before it in the queue, and not those behind it")]
+    public async Task Queued_flush()
+    {
+        using var earlier = await Cluster.ConnectAsync();
+        using var flusher = await Cluster.ConnectAsync();
+        using var later = await Cluster.ConnectAsync();
+        var release = await Cluster.HoldCommitAsync(Client, "SET a 1");
+        await Cluster.SendUnansweredAsync(earlier, "INCR a");
+        await Cluster.SendUnansweredAsync(flusher, "FLUSHDB");
+        await Eventually.TrueAsync(
+            "the flush", () => Task.FromResult(Host.Notices.Any(notice => notice.Contains("FLUSHDB", StringComparison.Ordinal))));
+        await Cluster.SendUnansweredAsync(later, "INCR a");
+
         release.SetResult();
 
-        Assert.Equal("+OK", await Client.ReadAsync(1));
-        Assert.Equal(":0", await Client.SayAsync("DBSIZE"));
+        Assert.Equal("+PONG; +OK", await flusher.ReadAsync(2));
+        Assert.Matches(@"; :(1 \$1|3 \$\(nil\))$", $"{await later.ReadAsync(2)} {await later.SayAsync("GET a")}");
     }
 
     private async Task FillAsync(int count)

@@ -86,7 +86,7 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
     public (long Deleted, long Applied) LastDeletionOf(SectionId id)
     {
         lock (_gate)
-            return (_table.LastDeletionOf(id), _table.Sequence);
+            return (_table.WatchDeletionOf(id), _table.Sequence);
     }
 
     public ISectionSnapshot Snapshot(IReadOnlyCollection<SectionId>? ids)

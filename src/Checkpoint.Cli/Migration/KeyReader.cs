@@ -165,12 +165,11 @@ internal sealed class KeyReader(RedisConnection redis, TargetLimits limits, Time
     private void ReadExpirations(List<Key> keys)
     {
         var now = AisTime.Now(clock);
-        var lifeMax = (AisTime.End - 1 - now) / AisTime.NanosecondsPerMillisecond;
         Ask(keys, key => ["PTTL", key.Name], (key, reply) =>
         {
             var life = reply.Number;
             key.IsGone = life == Absent || (key.Strings.Count == 0 && key.Stream is null);
-            key.ExpirationTime = life == Forever ? AisTime.End : now + (Math.Min(life, lifeMax) * AisTime.NanosecondsPerMillisecond);
+            key.ExpirationTime = life == Forever ? AisTime.End : KeyTime.After(now, life);
         });
         ExpirationError = Math.Max(ExpirationError, AisTime.Now(clock) - now);
     }

@@ -141,7 +141,7 @@ internal sealed class RedisWriter(
         foreach (var command in commands)
             yield return command;
         if (key.Facts.ExpirationTime != AisTime.End)
-            yield return ["PEXPIREAT", name, (key.Facts.ExpirationTime / AisTime.NanosecondsPerMillisecond) + _clockOffset];
+            yield return ["PEXPIREAT", name, Saturating.Add(KeyTime.MillisecondsOf(key.Facts.ExpirationTime), _clockOffset)];
     }
 
     private void Send(List<object[]> commands)

@@ -69,8 +69,11 @@ public abstract record ContentOp
         /// </summary>
         internal byte[]? Events { get; init; }
 
+        /// <summary>After its changes it deletes every section that has an id, however many there are. It has events.</summary>
+        internal bool DeletesAll { get; init; }
+
         /// <summary>It only checks its conditions.</summary>
-        public bool IsEmpty => Changes.Count == 0 && Messages.Count == 0;
+        public bool IsEmpty => Changes.Count == 0 && Messages.Count == 0 && !DeletesAll;
 
         /// <summary>Of the messages.</summary>
         public long MessageBytes => Messages.Count == 0 ? 0 : Messages.Sum(message => message.Bytes);

@@ -24,6 +24,7 @@ public static class ContentOpCodec
     private const byte TruncatingPatch = 16;
     private const byte BookkeepingTransaction = 17;
     private const byte AnnouncingTransaction = 18;
+    private const byte FlushingTransaction = 19;
 
     /// <summary>An id's length, an offset, a data length.</summary>
     private const int WriteElementSizeMinBytes = 2 + 8 + 4;
@@ -76,7 +77,7 @@ public static class ContentOpCodec
                     writer.Owner(create.Owner);
                 break;
             case ContentOp.Transaction { Events: { } events } announcing:
-                writer.U8(AnnouncingTransaction);
+                writer.U8(announcing.DeletesAll ? FlushingTransaction : AnnouncingTransaction);
                 WriteMarkedTransaction(writer, announcing);
                 writer.Bytes(events);
                 break;
@@ -165,6 +166,7 @@ public static class ContentOpCodec
         SlowTransaction => ReadSlowTransaction(ref reader),
         BookkeepingTransaction => ReadMarkedTransaction(ref reader),
         AnnouncingTransaction => ReadMarkedTransaction(ref reader) with { Events = reader.Bytes().ToArray() },
+        FlushingTransaction => ReadMarkedTransaction(ref reader) with { Events = reader.Bytes().ToArray(), DeletesAll = true },
         var kind => ReadPlain(kind, ref reader),
     };
 

@@ -15,7 +15,10 @@ public static class ProtocolFor
     /// <summary>The file that tells a store's directory from a copy of it.</summary>
     internal const int StoreOrigin = 11;
 
-    /// <summary>Transactions with keyspace events, and conditions that a section has stayed absent or that none was created.</summary>
+    /// <summary>
+    /// Transactions with keyspace events or a flush, conditions that a section has stayed absent or that none was created, and the
+    /// flags of keyspace events.
+    /// </summary>
     internal const int RedisTransactions = 11;
 
     /// <summary><see cref="OwnOpenFlags"/>, and the message and the rows that follow from them.</summary>

@@ -1,6 +1,6 @@
 namespace Checkpoint.Redis;
 
-/// <summary>FLUSHDB and FLUSHALL. One commit empties a database, after further ones if it has more keys than a commit takes.</summary>
+/// <summary>FLUSHDB and FLUSHALL. One commit empties a database. A cluster of 0.9 needs several for very many keys.</summary>
 internal static class DatabaseCommands
 {
     /// <summary>A listing can exceed it by one page, and must still fit into a transaction.</summary>
@@ -31,34 +31,35 @@ internal static class DatabaseCommands
 
         async Task FlushAsync(Database database)
         {
-            ScanPage deleted = null!;
+            var step = (HasDeleted: false, IsLast: false);
             do
             {
                 source.Check(arrivedAt);
 
                 // The clients of earlier commits may have given up, so nothing else waits for those.
-                var step = new Work(Delete, source, source.Clock.GetTimestamp(), finished: null) { AwaitsCommits = true };
-                if (await database.RunOnPoolAsync(step) is Reply.Error error)
+                var work = new Work(Delete, source, source.Clock.GetTimestamp(), finished: null) { AwaitsCommits = true };
+                if (await database.RunOnPoolAsync(work) is Reply.Error error)
                     throw new ReplyException(error);
-                hasDeleted |= deleted.Sections.Count > 0;
+                hasDeleted |= step.HasDeleted;
             }
-            while (deleted.Next != 0);
+            while (!step.IsLast);
 
             Reply Delete(Keyspace keys)
             {
-                deleted = DeleteFirstKeys(keys);
+                keys.DeletesAll = keys.IsUpgraded;
+                step = keys.DeletesAll ? (true, true) : DeleteFirstKeys(keys);
                 return Reply.Ok;
             }
         }
     }
 
-    /// <summary>As in Redis, it causes no keyspace events.</summary>
-    private static ScanPage DeleteFirstKeys(Keyspace keys)
+    /// <summary>A commit in a cluster of 0.9 has to name each key that it deletes.</summary>
+    private static (bool HasDeleted, bool IsLast) DeleteFirstKeys(Keyspace keys)
     {
         var request = new ListingRequest(0, null, null) { FoundMax = Math.Min(KeysAtOnce, keys.MaxBytes / DeletionBytes) };
         var page = keys.Lister.Scan(request, Math.Min(IdBytesAtOnce, keys.MaxBytes / 4));
         foreach (var (id, _) in page.Sections)
             keys.Replace(id.Bytes.ToArray()).Delete();
-        return page;
+        return (page.Sections.Count > 0, page.Next == 0);
     }
 }

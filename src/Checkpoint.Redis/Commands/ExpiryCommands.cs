@@ -62,20 +62,17 @@ internal static class ExpiryCommands
         { ExpirationTime: AisTime.End } => -1,
 
         // A key can be past its time by this host's clock, and not yet by the primary's.
-        var key => (Math.Max(0, (key.ExpirationTime / AisTime.NanosecondsPerMillisecond) - since) + (unit / 2)) / unit,
+        var key => (Math.Max(0, KeyTime.MillisecondsOf(key.ExpirationTime) - since) + (unit / 2)) / unit,
     };
 
-    /// <returns>Nanoseconds since 1970 UTC, which end in the year 2262.</returns>
+    /// <returns>A <see cref="KeyTime"/>, or 0 if it is past.</returns>
     public static long TimeOf(Call call, byte[] argument, long unit, bool isAbsolute, long lowest)
     {
         var span = (Int128)argument.Integer() * unit;
         var milliseconds = span + (isAbsolute ? 0 : call.Keys.NowMilliseconds);
         if (span < lowest || milliseconds > long.MaxValue)
             throw new ReplyException($"ERR invalid expire time in '{call[0].Keyword()}' command");
-
-        // A key lives to the end of its last millisecond, so a lock never ends before its holder's own timer.
-        var time = milliseconds <= call.Keys.NowMilliseconds ? 0 : ((milliseconds + 1) * AisTime.NanosecondsPerMillisecond) - 1;
-        return (long)Int128.Min(time, AisTime.End - 1);
+        return milliseconds <= call.Keys.NowMilliseconds ? 0 : KeyTime.Of((long)milliseconds);
     }
 
     private static HashSet<string> ConditionsOf(Call call)

@@ -94,6 +94,9 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>The run has so many keys that a repeat would take seconds.</summary>
     public bool IsLarge => Count > ContentOp.Transaction.CountMax;
 
+    /// <summary>Its commit empties the database, so no further command may join the run. Not for a cluster of 0.9.</summary>
+    public bool DeletesAll { get; set; }
+
     public bool HasChanges
     {
         get
@@ -101,7 +104,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             foreach (var key in _keys.Values)
                 if (key.IsChanged)
                     return true;
-            return _messages is not null;
+            return _messages is not null || DeletesAll;
         }
     }
 
@@ -126,12 +129,12 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>What the run's keys take of the hosts' memory once the result of <see cref="ToTransaction"/> is committed.</summary>
     public long FootprintAfter { get; private set; }
 
+    /// <summary>A primary of 0.9 knows neither <see cref="SectionCondition.AbsentSince"/> nor <see cref="DeletesAll"/>.</summary>
+    public bool IsUpgraded => reader.Protocol >= ProtocolFor.RedisTransactions;
+
     private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
 
     private KeySource Source => field ??= new(reader, fetched, Snapshot);
-
-    /// <summary>A primary of 0.9 does not know <see cref="SectionCondition.AbsentSince"/>.</summary>
-    private bool KnowsAbsentSince => reader.Protocol >= ProtocolFor.RedisTransactions;
 
     private int KeysMax =>
         (int)Math.Clamp(MaxBytes / KeyOverheadBytes, ContentOp.Transaction.LargeCountMax, ContentOp.Transaction.ConditionsMax);
@@ -301,6 +304,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>Whether this run has changed a key that the other one has read or changed.</summary>
     public bool ChangesAnyOf(Keyspace other)
     {
+        if (DeletesAll)
+            return true;
         foreach (var id in (Count < other.Count ? _keys : other._keys).Keys)
             if (_keys.TryGetValue(id, out var key) && key.IsChanged && other._keys.ContainsKey(id))
                 return true;
@@ -391,8 +396,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             throw new LimitException(
                 $"a command, script or transaction may change {ContentOp.Transaction.LargeCountMax} keys: {LimitException.SmallerSteps}");
         conditions.AddRange(ConditionsOfListings());
-        var events = changes.Count > 0 ? KeyEventCodec.Encode(EventsOfChanges(), reader) : null;
-        return new(conditions, changes) { Messages = _messages ?? [], Bookkeeping = bookkeeping, Events = events };
+        var events = changes.Count > 0 || DeletesAll ? KeyEventCodec.Encode(EventsOfChanges(), reader) : null;
+        return new(conditions, changes) { Messages = _messages ?? [], Bookkeeping = bookkeeping, Events = events, DeletesAll = DeletesAll };
     }
 
     private static bool HasManyRanges(Key key, int earlierLookups) => key.WantedRanges.Count > (earlierLookups < LookupsMax ? RangesMax : 0);
@@ -409,7 +414,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         var (deleted, applied) = Source.LastDeletionOf(key.Id);
         if (deleted > sequence)
             return true;
-        if (KnowsAbsentSince)
+        if (IsUpgraded)
             key.WatchedUpTo ??= applied;
         return false;
     }
@@ -426,7 +431,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (!DependsOnAllKeys)
             return [];
         var unread = Lister.ShownKeys.Where(shown => _keys.GetValueOrDefault(shown.Id)?.Stored is null);
-        return KnowsAbsentSince ? unread.Prepend(Lister.NoNewKey) : unread;
+        return IsUpgraded ? unread.Prepend(Lister.NoNewKey) : unread;
     }
 
     private IEnumerable<(int Change, string Name)> EventsOfChanges()

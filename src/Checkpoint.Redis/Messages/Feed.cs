@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Threading.Channels;
 
 namespace Checkpoint.Redis;
@@ -8,11 +9,11 @@ namespace Checkpoint.Redis;
 /// updates, so all hosts have them in one order, and a failover loses none. If the tracking has a gap, the subscribers are closed, so
 /// that they subscribe again and drop what they have cached. Thread-safe.
 /// </summary>
-internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions channels)
+internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions channels, SubscriberCounts counts)
 {
     private const int UpdateOverheadBytes = 128;
 
-    private readonly Channel<SessionProtocol.Changed> _updates = Channel.CreateUnbounded<SessionProtocol.Changed>();
+    private readonly Channel<Tracked> _updates = Channel.CreateUnbounded<Tracked>();
     private readonly ConcurrentDictionary<Subscriber, bool> _subscribers = new();
 
     /// <summary>By the number that the subscribers' user has for this database.</summary>
@@ -107,7 +108,7 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
         var backlog = Interlocked.Add(ref _backlogBytes, BytesOf(update));
         if (backlog > 2 * host.InFlightMaxBytes)
             Stop("they came faster than this host could pass them on");
-        _updates.Writer.TryWrite(update);
+        _updates.Writer.TryWrite(new(update, counts.EventSettings));
     }
 
     private void Stop(string why)
@@ -135,10 +136,10 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
     {
         while (await _updates.Reader.WaitToReadAsync())
         {
-            for (var count = _updates.Reader.Count; count > 0 && _updates.Reader.TryRead(out var update); count--)
+            for (var count = _updates.Reader.Count; count > 0 && _updates.Reader.TryRead(out var tracked); count--)
             {
-                Deliver(update);
-                Interlocked.Add(ref _backlogBytes, -BytesOf(update));
+                Deliver(tracked);
+                Interlocked.Add(ref _backlogBytes, -BytesOf(tracked.Update));
             }
 
             foreach (var subscriber in _unflushed)
@@ -147,18 +148,24 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
         }
     }
 
-    private void Deliver(SessionProtocol.Changed update)
+    private void Deliver(Tracked tracked)
     {
         foreach (var (number, subscriptions) in _keyEvents)
-            foreach (var message in KeyEvents.MessagesOf(update, number))
-                Deliver(message, subscriptions);
-        foreach (var message in update.Messages)
-            Deliver(message, Channels);
+            foreach (var keyEvent in KeyEvents.Of(tracked.Update, number))
+                Deliver(keyEvent, subscriptions, tracked.Settings);
+        foreach (var message in tracked.Update.Messages)
+            Deliver(message, Channels.ReceiversOf(message.Channel.Span));
     }
 
-    private void Deliver(ChannelMessage message, Subscriptions subscriptions)
+    private void Deliver(KeyEvent keyEvent, Subscriptions subscriptions, ImmutableDictionary<string, EventSetting> settings)
     {
-        var receivers = subscriptions.ReceiversOf(message.Channel.Span);
+        var receivers = subscriptions.ReceiversOf(keyEvent.Message.Channel.Span);
+        receivers.RemoveAll(receiver => settings.GetValueOrDefault(receiver.Subscriber.User)?.Admits(keyEvent) == false);
+        Deliver(keyEvent.Message, receivers);
+    }
+
+    private void Deliver(ChannelMessage message, List<(Subscriber Subscriber, Subscription Subscription)> receivers)
+    {
         if (receivers.Count == 0)
             return;
         var encoded = Subscriber.Encode(message.Channel, message.Payload);
@@ -169,4 +176,7 @@ internal sealed class Feed(IRedisHost host, UnreadMessages unread, Subscriptions
             _unflushed.Add(subscriber);
         }
     }
+
+    /// <param name="Settings">As they were when this host applied the update, so that a later CONFIG SET takes no event away.</param>
+    private readonly record struct Tracked(SessionProtocol.Changed Update, ImmutableDictionary<string, EventSetting> Settings);
 }

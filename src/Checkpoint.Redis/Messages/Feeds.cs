@@ -71,7 +71,8 @@ internal sealed class Feeds(IRedisHost host, MajorityWatch majority, SubscriberC
             if (feed is null || IsOutdated(grant.Checkpoint, feed) || (feed.IsAwaitingCheckpoint && grant.MayWrite))
             {
                 feed?.End(Replaced);
-                feed = new Feed(host, _unread, new((subscription, amount) => counts.Add(new(grant.Checkpoint, subscription), amount)));
+                var channels = new Subscriptions((subscription, amount) => counts.Add(new(grant.Checkpoint, subscription), amount));
+                feed = new Feed(host, _unread, channels, counts);
                 feed.Start(() => OpenAsync(grant));
                 _feeds[grant.Checkpoint] = feed;
             }

@@ -2,23 +2,31 @@ using System.Text;
 
 namespace Checkpoint.Redis;
 
+/// <summary>One notification, with the two flags of notify-keyspace-events that it needs.</summary>
+internal readonly record struct KeyEvent(ChannelMessage Message, char ChannelFlag, char ClassFlag);
+
 /// <summary>The channels of keyspace notifications. A connection gets them only for the databases that it has named.</summary>
 internal static class KeyEvents
 {
-    /// <summary>As notify-keyspace-events of Redis would say what is sent.</summary>
-    public const string Flags = "AKE";
-
     /// <summary>For a client that asks for others.</summary>
     public static readonly Reply.Error OnlyThese = new("ERR the only keyspace events are those of the flag A", ErrorKind.Refusal);
 
     private const string EventsStart = "__keyevent";
 
-    private static readonly string[] Kinds = """
-        append copy_to del evicted expire expired hdel hincrby hincrbyfloat hset incrby incrbyfloat linsert lpop lpush lrem lset ltrim
-        persist pfadd rename_from rename_to rpop rpush sadd sdiffstore set setbit setrange sinterstore spop srem sunionstore xadd xdel
-        xgroup-create xgroup-createconsumer xgroup-delconsumer xgroup-destroy xgroup-setid xsetid xtrim zadd zdiffstore zincr zinterstore
-        zpopmax zpopmin zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore
-        """.Split(' ', '\n');
+    /// <summary>Each line has a flag of notify-keyspace-events, and events of its class.</summary>
+    private static readonly Dictionary<string, char> Classes = """
+        g copy_to del expire persist rename_from rename_to
+        $ append incrby incrbyfloat pfadd set setbit setrange
+        l linsert lpop lpush lrem lset ltrim rpop rpush
+        s sadd sdiffstore sinterstore spop srem sunionstore
+        h hdel hincrby hincrbyfloat hset
+        z zadd zdiffstore zincr zinterstore zpopmax zpopmin zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore
+        x expired
+        e evicted
+        t xadd xdel xgroup-create xgroup-createconsumer xgroup-delconsumer xgroup-destroy xgroup-setid xsetid xtrim
+        """.Split('\n').SelectMany(line => line.Split(' ').Skip(1), (line, kind) => (kind, line[0])).ToDictionary();
+
+    private static readonly string[] Kinds = [.. Classes.Keys];
 
     /// <summary>Whether a subscription names notifications of the database with this number. A pattern such as * names none.</summary>
     public static bool IsFor(Subscription subscription, int number)
@@ -36,7 +44,7 @@ internal static class KeyEvents
     public static bool IsSilent(Subscription subscription, int databases) =>
         subscription.Name.StartsWith(EventsStart, StringComparison.Ordinal) && !Enumerable.Range(0, databases).Any(number => IsFor(subscription, number));
 
-    public static IEnumerable<ChannelMessage> MessagesOf(SessionProtocol.Changed update, int number)
+    public static IEnumerable<KeyEvent> Of(SessionProtocol.Changed update, int number)
     {
         var events = update.Announcing is { } transaction
             ? KeyEventCodec.Decode(transaction)
@@ -44,8 +52,11 @@ internal static class KeyEvents
         foreach (var (key, name) in events)
         {
             byte[] ofKey = [.. BytesOf(SpaceOf(number)), .. key.Bytes.Span];
-            yield return new(ofKey, BytesOf(name));
-            yield return new(BytesOf(EventsOf(number) + name), key.Bytes);
+
+            // A later release may have further events.
+            var classFlag = Classes.GetValueOrDefault(name, 'A');
+            yield return new(new(ofKey, BytesOf(name)), 'K', classFlag);
+            yield return new(new(BytesOf(EventsOf(number) + name), key.Bytes), 'E', classFlag);
         }
     }
 

@@ -16,6 +16,9 @@ internal sealed class Subscriber(ReplySender sender, BufferShare buffers, Action
     /// <summary>Each subscription, and where it is listed.</summary>
     private readonly Dictionary<Subscription, Subscriptions[]> _own = [];
 
+    /// <summary>Who has subscribed. That user's <see cref="EventSetting"/> applies.</summary>
+    public string User { get; set; } = "";
+
     public int ChannelCount => _own.Count - PatternCount;
 
     public int PatternCount { get; private set; }

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 
 namespace Checkpoint.Redis;
 
 /// <summary>
 /// Counts the subscribers of the whole cluster, for PUBLISH and PUBSUB. Each host tells the others its own counts, outside replication,
-/// because they end with that host. Thread-safe.
+/// because they end with that host. The users' <see cref="EventSetting"/>s travel with them. Thread-safe.
 /// </summary>
 internal sealed class SubscriberCounts(IRedisHost host)
 {
@@ -19,6 +20,9 @@ internal sealed class SubscriberCounts(IRedisHost host)
 
     private bool _isStopped;
 
+    /// <summary>By the user's name.</summary>
+    public ImmutableDictionary<string, EventSetting> EventSettings { get; private set; } = ImmutableDictionary<string, EventSetting>.Empty;
+
     public ChannelTotals Of(CheckpointName database) => _totals.GetOrAdd(database, static _ => new());
 
     /// <summary>Changes a count of this host. The others hear of it with the next <see cref="Tell"/> or tick.</summary>
@@ -31,6 +35,13 @@ internal sealed class SubscriberCounts(IRedisHost host)
             foreach (var peer in _peers.Values)
                 peer.Sender.OnChanged(topic, _version);
         }
+    }
+
+    /// <summary>The others hear of it with the next <see cref="Tell"/> or tick.</summary>
+    public void SetEventFlags(string user, string flags)
+    {
+        lock (_gate)
+            Adopt(new(user, flags, Math.Max(AisTime.Now(host.Clock), (EventSettings.GetValueOrDefault(user)?.Version ?? 0) + 1)));
     }
 
     /// <param name="told">Completed when each host that can be reached has the present counts.</param>
@@ -126,6 +137,20 @@ internal sealed class SubscriberCounts(IRedisHost host)
             Forget(peer);
         foreach (var count in message.Counts)
             Set(peer.Counts, new(count.Database, new(count.Name, count.IsPattern)), count.Count);
+        foreach (var count in message.Counts.Where(count => count.Database.Equals(EventSetting.Database)))
+            Adopt(EventSetting.Of(count.Name));
+    }
+
+    /// <summary>Each host tells the newest setting as its own, so the setting lasts as long as any host runs.</summary>
+    private void Adopt(EventSetting setting)
+    {
+        var old = EventSettings.GetValueOrDefault(setting.User);
+        if (old is not null && !setting.IsNewerThan(old))
+            return;
+        EventSettings = EventSettings.SetItem(setting.User, setting);
+        Add(setting.Topic, 1);
+        if (old is not null)
+            Add(old.Topic, -1);
     }
 
     private void Forget(Peer peer)

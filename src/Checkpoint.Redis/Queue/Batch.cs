@@ -157,7 +157,7 @@ internal sealed class Batch(List<Work> works)
         RunTime = TimeSpan.Zero;
         try
         {
-            while (count < works.Count && Keys is { Count: < CountMax, Bytes: < BytesMax } && RunTime < TimeMax)
+            while (count < works.Count && Keys is { Count: < CountMax, Bytes: < BytesMax, DeletesAll: false } && RunTime < TimeMax)
             {
                 var work = works[count++];
                 var before = work.RunTime;

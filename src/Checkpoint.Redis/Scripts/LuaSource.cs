@@ -59,6 +59,11 @@ internal ref struct LuaSource(ReadOnlySpan<byte> source)
                 Copy(2);
                 _result.AddRange(" __join .. "u8);
                 break;
+            case [(byte)'%', ..]:
+                // Lua 5.4 has another remainder for fractions and large numbers. The operand __join computes that of 5.1.
+                Copy(1);
+                _result.AddRange(" __join ^ "u8);
+                break;
             case [>= (byte)'0' and <= (byte)'9', ..] or [(byte)'.', >= (byte)'0' and <= (byte)'9', ..]:
                 TakeNumber();
                 break;

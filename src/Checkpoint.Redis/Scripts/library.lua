@@ -115,9 +115,32 @@ for name, convert in pairs({ max = float, min = float, random = whole }) do
   maths[name] = function(...) return math[name](table.unpack((slice({ ... }, 1, nil, convert)))) end
 end
 
-local globals = pick(_G, 'assert error getmetatable ipairs next pairs rawequal rawget rawset select type')
+local globals = pick(_G, 'assert error getmetatable next pairs rawequal rawget rawset select type')
 globals.string, globals.table, globals.math, globals._VERSION = strings, tables, maths, 'Lua 5.1'
-function globals.tostring(value) return tostring(text(value)) end
+
+-- The handler that a script's own metatable has for an event.
+local function handler_of(value, event)
+  local proxy = type(value) == 'table' and debug.getmetatable(value)
+  return proxy and proxy.own and rawget(proxy.own, event) or nil
+end
+
+function globals.tostring(value)
+  local handler = handler_of(value, '__tostring')
+  if handler then return (handler(value)) end
+  return tostring(text(value))
+end
+
+-- Lua 5.4 would use __index.
+local function next_element(list, index)
+  local value = rawget(list, index + 1)
+  if value ~= nil then return index + 1, value end
+end
+
+function globals.ipairs(list)
+  if type(list) ~= 'table' then error("bad argument #1 to 'ipairs' (table expected, got " .. type(list) .. ')', 2) end
+  if debug.getmetatable(list) then return next_element, list, 0.0 end
+  return ipairs(list)
+end
 
 -- Lua 5.1 reads numbers with strtod, which knows these words.
 local WORDS = { inf = math.huge, ['+inf'] = math.huge, ['-inf'] = -math.huge, nan = 0 / 0 }
@@ -136,13 +159,52 @@ function globals.unpack(list, first, last)
   return table.unpack(values, 1, count)
 end
 
+-- The metatable of the operand that LuaSource.cs inserts.
+local join = { __metatable = false }
+
 -- Finalizers would run without the hook, and during another script. Weak tables can make a collection take quadratic time.
+-- So a table gets a proxy, which looks each handler up in the script's own metatable when it is needed.
+local forwards = {}
+
+for event in string.gmatch('__add __sub __mul __div __mod __pow __unm __concat __lt __le', '%S+') do
+  forwards[event] = function(left, right)
+    if debug.getmetatable(right) == join then right = right[1] end
+    local handler = handler_of(left, event) or handler_of(right, event)
+    if handler then return handler(left, right) end
+    if event == '__le' then return not (right < left) end
+    error('attempt to use a table value without ' .. event, 2)
+  end
+end
+
+function forwards.__eq(left, right)
+  local handler = handler_of(left, '__eq')
+  return handler and rawequal(handler, handler_of(right, '__eq')) and handler(left, right)
+end
+
+function forwards.__call(object, ...)
+  return (handler_of(object, '__call') or error('attempt to call a table value', 2))(object, ...)
+end
+
+function forwards.__index(object, key)
+  local handler = handler_of(object, '__index')
+  if type(handler) == 'function' then return handler(object, key) end
+  return handler and handler[key]
+end
+
+function forwards.__newindex(object, key, value)
+  local handler = handler_of(object, '__newindex')
+  if not handler then return rawset(object, key, value) end
+  if type(handler) == 'function' then return handler(object, key, value) end
+  handler[key] = value
+end
+
 function globals.setmetatable(object, metatable)
-  local copy = metatable and { __metatable = metatable }
-  for name, value in next, metatable or {} do copy[name] = value end
-  if copy then copy.__gc, copy.__mode, copy.__close, copy.__len = nil, nil, nil, nil end
   if type(object) ~= 'table' or getmetatable(object) == false then error('cannot change this metatable', 2) end
-  return debug.setmetatable(object, copy)
+  if metatable == nil then return debug.setmetatable(object, nil) end
+  local proxy = { own = metatable, __metatable = rawget(metatable, '__metatable') }
+  if proxy.__metatable == nil then proxy.__metatable = metatable end
+  for event, forward in next, forwards do proxy[event] = forward end
+  return debug.setmetatable(object, proxy)
 end
 
 -- A real message handler would run without the hook when the hook raises the error.
@@ -162,18 +224,30 @@ function globals.xpcall(body, handler) return handled(handler, pcall(body)) end
 function globals.pcall(...) return handled(message_of, pcall(...)) end
 
 -- LuaSource.cs turns `a .. b` into `a .. __join .. b`, which Lua evaluates from the right.
-local join = {
-  __metatable = false,
-  __concat = function(left, right)
-    if type(left) == 'string' then return left .. right[1] end
-    if type(right) == 'string' then
-      left[1] = right
-      return left
-    end
-    if type(left) == 'number' or type(right) == 'number' then return text(left) .. text(right) end
-    if type(left) == 'table' then left = right end
-    error('attempt to concatenate a ' .. type(left) .. ' value', 2)
-  end,
-}
+function join.__concat(left, right)
+  if type(left) == 'string' then return left .. right[1] end
+  if type(right) == 'string' or handler_of(right, '__concat') then
+    left[1] = right
+    return left
+  end
+  if type(left) == 'number' or type(right) == 'number' then return text(left) .. text(right) end
+  if type(left) == 'table' then left = right end
+  error('attempt to concatenate a ' .. type(left) .. ' value', 2)
+end
+
+-- It turns `a % b` into `a % __join ^ b`, where the power comes first.
+function join.__pow(operand, divisor)
+  operand[1] = divisor
+  return operand
+end
+
+function join.__mod(left, operand)
+  local right = operand[1]
+  local dividend, divisor = float(tonumber(left)), float(tonumber(right))
+  if dividend and divisor then return dividend - (dividend / divisor) // 1 * divisor end
+  if handler_of(right, '__mod') then return left % right end
+  if dividend then left = right end
+  error('attempt to perform arithmetic on a ' .. type(left) .. ' value', 2)
+end
 
 return globals, function() return setmetatable({}, join) end

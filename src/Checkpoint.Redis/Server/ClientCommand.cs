@@ -38,7 +38,7 @@ internal sealed record ClientCommand(string Name, int Arity, Func<Client, byte[]
         Of("info", -1, ServerCommands.Info),
         Of("role", 1, (_, _) => new Reply.List(["master", 0, new Reply.List([])])),
         Of("config|get", -3, ServerCommands.Configuration),
-        Of("config|set", -4, ServerCommands.Configure),
+        new("config|set", -4, ServerCommands.ConfigureAsync),
         Of("command", -1, (_, arguments) => ServerCommands.Commands(arguments)),
         Of("command|info", -2, (_, arguments) => ServerCommands.Commands(arguments)),
         Of("command|count", 2, (_, arguments) => ServerCommands.Commands(arguments).Items.Count),

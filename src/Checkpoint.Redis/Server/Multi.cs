@@ -6,8 +6,8 @@ internal sealed class Multi(Client client, int maxBytes)
 {
     private List<(KeyCommand Command, byte[][] Arguments)>? _queued;
     private List<(byte[] Key, SectionPosition? Position)> _watched = [];
+    private readonly HashSet<CheckpointName> _watchedDatabases = [];
     private long _arguments;
-    private int? _watchedDatabase;
     private bool _hasFailed;
     private bool _hasFailedWatch;
 
@@ -56,7 +56,7 @@ internal sealed class Multi(Client client, int maxBytes)
     {
         _queued = null;
         _watched = [];
-        _watchedDatabase = null;
+        _watchedDatabases.Clear();
         _hasFailedWatch = false;
         _arguments = 0;
         Bytes = 0;
@@ -79,7 +79,7 @@ internal sealed class Multi(Client client, int maxBytes)
             return Reply.Ok;
         });
         _watched.AddRange(found);
-        _watchedDatabase ??= client.Selection.Number;
+        _watchedDatabases.Add(client.Selection.Grant!.Checkpoint);
         _hasFailedWatch = hadFailed || reply is Reply.Error;
         return reply;
     }
@@ -88,12 +88,15 @@ internal sealed class Multi(Client client, int maxBytes)
     {
         if (_queued is not { } queued)
             return new Reply.Error("ERR EXEC without MULTI");
-        if (_watchedDatabase is { } database && database != client.Selection.Number)
-            client.Statistics.OnError([[.. "exec"u8]], new("ERR EXEC aborts, because keys of another database are watched", ErrorKind.Refusal));
+        var watchesAnother = _watchedDatabases.Any(database => !database.Equals(client.Selection.Grant!.Checkpoint));
         var (watched, caller, hasFailed) = (_watched, client.Selection.Caller, _hasFailed || _hasFailedWatch);
         Reset();
         if (hasFailed)
             return new Reply.Error("EXECABORT Transaction discarded because of previous errors.");
+
+        // Nil would tell the client to try again, which could never succeed.
+        if (watchesAnother)
+            throw ReplyException.Refusal("EXEC has discarded the transaction, because keys of another database are watched");
         return await client.Runner.RunAsync(
             queued.Select(one => one.Command.Effect).DefaultIfEmpty().Max(),
             keys => Run(keys, watched, queued, caller));

@@ -67,6 +67,7 @@ internal static class ServerCommands
 
     public static Reply Configuration(Client client, byte[][] arguments)
     {
+        var events = client.Server.Subscribers.EventSettings.GetValueOrDefault(client.Account!.Name);
         (string Name, string Value)[] settings =
         [
             ("databases", $"{client.Account!.Grants.Count}"),
@@ -76,7 +77,7 @@ internal static class ServerCommands
             ("maxmemory-policy", PolicyOf(client)),
             ("slowlog-log-slower-than", $"{(long)SlowLog.Threshold.TotalMicroseconds}"),
             ("slowlog-max-len", $"{SlowLog.EntriesMax}"),
-            ("notify-keyspace-events", KeyEvents.Flags),
+            ("notify-keyspace-events", events?.Flags ?? EventSetting.DefaultFlags),
             ("timeout", "0"),
             ("save", ""),
             ("appendonly", "no"),
@@ -86,19 +87,26 @@ internal static class ServerCommands
         return new Reply.Map([.. chosen.SelectMany(setting => (Reply[])[setting.Name, setting.Value])]);
     }
 
-    /// <summary>Libraries turn keyspace notifications on this way. Here a subscription does that, so there is nothing to change.</summary>
-    public static Reply Configure(Client client, byte[][] arguments)
+    /// <summary>Chooses the keyspace events of the caller's user. It ends when all hosts that can be reached know them.</summary>
+    public static async Task<Reply> ConfigureAsync(Client client, byte[][] arguments)
     {
         if (arguments.Length != 4 || arguments[2].Keyword() != "notify-keyspace-events")
             throw ReplyException.Refusal("CONFIG SET knows only notify-keyspace-events: a host's settings are in its file");
-        var flags = arguments[3].Quoted();
-        if (!flags.All("AKEg$lshzxetd".Contains))
-            throw new ReplyException(KeyEvents.OnlyThese);
+        var flags = EventSetting.TryNormalize(arguments[3].Text()) ?? throw new ReplyException(KeyEvents.OnlyThese);
 
         // Spring Session does not start unless "Egx" is accepted, so in a cluster of 0.9 only the operator hears of missing events.
-        if (client.Server.Host.Protocol < ProtocolFor.RedisTransactions && !flags.All("xKE".Contains))
-            client.Statistics.OnError(
-                arguments, new("ERR until 'checkpoint upgrade', the only keyspace events are set, del and expired", ErrorKind.Refusal));
+        if (client.Server.Host.Protocol < ProtocolFor.RedisTransactions)
+        {
+            if (!flags.All("xKE".Contains))
+                client.Statistics.OnError(
+                    arguments, new("ERR until 'checkpoint upgrade', the only keyspace events are set, del and expired", ErrorKind.Refusal));
+            return Reply.Ok;
+        }
+
+        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        client.Server.Subscribers.SetEventFlags(client.Account!.Name, flags);
+        client.Server.Subscribers.Tell(told);
+        await told.Task;
         return Reply.Ok;
     }
 

@@ -16,6 +16,7 @@ internal static class SubscriberCommands
         if (subscriptions.Exists(one => KeyEvents.IsSilent(one, account.Grants.Count)))
             client.Statistics.OnError(arguments, KeyEvents.OnlyThese);
 
+        client.Subscriber.User = account.Name;
         var listsOf = await JoinFeedsAsync(client, subscriptions);
         return Change(client, () =>
         {
