@@ -47,6 +47,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
             Hold = node.ReattachHold,
             Ended = node.EndedPrograms,
             Stopped = node.StoppedHosts,
+            IsCountingLosses = node.IsCountingLosses,
         };
         var self = Self;
         _timer = node.Clock.CreateTimer(_ => self.Tell(EntityInput.Tick.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

@@ -208,8 +208,18 @@ internal sealed partial class EntityMachine
         _hasLooked = true;
         NoteRestore(live);
         Adopt(new ReplicaAgentProtocol.ViewServing(live.ViewNumber, live.Hosts));
+        if (WouldHideLoss(live))
+        {
+            _reply = new ReplicaAgentProtocol.Done(live.Number, AisStatus.TryAgain, "the host is still looking for lost checkpoints");
+            return null;
+        }
+
         return Phase == EntityPhase.Moving ? null : live;
     }
+
+    /// <summary>The rows are the only evidence of a loss, so they stay as they are until the host has counted it.</summary>
+    private bool WouldHideLoss(ReplicaAgentProtocol.Live live) =>
+        IsCountingLosses() && !ServiceCheckpoints.TreatmentOf(Name!).IsDisposable && !State.Lives.Keys.All(live.Incarnations.Contains);
 
     private IReadOnlyList<IEvent> Compare(ReplicaAgentProtocol.Live live)
     {

@@ -98,6 +98,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
             ReattachHold = new(options.Entities.ReattachGrace),
             Machine = machine,
             ProvesUnwritten = options.ProvesUnwritten,
+            IsCountingLosses = options.IsCountingLosses,
             Memory = memory,
             Counters = new() { ReplicaDifferences = () => held.Differences, ContentBytes = memory.ContentBytes, Pauses = memory.Pauses },
             Transit = new TransitBudgets(options.Sessions.NodeInFlightBytesMax, clock),

@@ -17,7 +17,6 @@ public sealed class SeedWatch
 
     private readonly TaskCompletionSource<string> _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _cleared = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _memberFound = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _hasStartupRow = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private readonly Dictionary<Address, SeedReport> _reports;
@@ -54,9 +53,6 @@ public sealed class SeedWatch
 
     /// <summary>Completes when no seed blocks the start: the host may join a cluster, or form one.</summary>
     public Task Cleared => _cleared.Task;
-
-    /// <summary>Completes when a seed is found to be in a view of this host's cluster.</summary>
-    public Task MemberFound => _memberFound.Task;
 
     /// <summary>Why <see cref="Cleared"/> has not completed, for the operator; empty when nothing is known.</summary>
     public string Waits => _waits;
@@ -168,8 +164,6 @@ public sealed class SeedWatch
                 _reports.Remove(seed);
             else if (_reports[seed] is var before)
                 _reports[seed] = report = report with { Times = (before.Status, before.IsMember) == (report.Status, report.IsMember) ? before.Times + 1 : 1 };
-            if (report is { Status: SeedStatus.Same, IsMember: true })
-                _memberFound.TrySetResult();
             Decide();
             return report;
         }

@@ -38,6 +38,9 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
     /// <summary>See <see cref="NodeServices.ProvesUnwritten"/>.</summary>
     public Func<Exception, bool> ProvesUnwritten { get; init; } = _ => false;
 
+    /// <summary>See <see cref="NodeServices.IsCountingLosses"/>.</summary>
+    public Func<bool> IsCountingLosses { get; init; } = () => false;
+
     /// <summary>Fails unless a view's row is as durable as the journal promises. Null: every readable row is.</summary>
     public Func<ViewRow, CancellationToken, Task>? ConfirmView { get; init; }
 

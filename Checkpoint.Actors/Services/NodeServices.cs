@@ -32,6 +32,9 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
     /// <summary>Whether this failure of the journal proves that none of the rows is in it. Nothing does, for journals that nobody knows.</summary>
     public Func<Exception, bool> ProvesUnwritten { get; init; } = _ => false;
 
+    /// <summary>Whether this host has yet to count the checkpoints that were lost before its start.</summary>
+    public Func<bool> IsCountingLosses { get; init; } = () => false;
+
     /// <summary>Whether this host may take what it has to keep. The agent tells it of the time.</summary>
     public MemoryWatch Memory { get; init; } = MemoryWatch.OfProcess(() => 0);
 

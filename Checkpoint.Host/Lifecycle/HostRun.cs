@@ -86,6 +86,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         var shown = ShowSections();
         var endpoint = await GatewayEndpoint.OpenAsync(system, _options.Gateway);
         var options = configuration.Node with { Shown = shown?.Sections, Endpoint = endpoint.Address, Store = store };
+        options = options with { IsCountingLosses = () => losses.IsCounting };
         options = options with { Machine = options.Machine with { Predecessors = _store.Predecessors, Health = health } };
         if (configuration.Seeds.TrueForAll(self.Address.Equals))
             options = options with { Machine = options.Machine with { FoundPatience = 0 } }; // It expects no other host to form the cluster.
@@ -197,7 +198,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             await WarmUpAsync(plugin, address, waiting);
         await Within("read the journal's views", seeds.AnswerAsync(state.Http, _redis?.Announced, waiting), waiting);
         await Within("finished its warm-up", CheckpointEntities.RehearseAsync(system, configuration.Node, clock), waiting);
-        var losses = await LossDetector.BeginAsync(system, _options.Journal, seeds.MemberFound, clock, waiting);
+        var losses = new LossDetector(system, _options.Journal, clock);
         try
         {
             await seeds.Cleared.WaitAsync(waiting);

@@ -15,16 +15,13 @@ namespace Checkpoint.Host.Losses;
 /// <summary>
 /// Finds, once in each start of a host, the checkpoints that the journal lists and that no host has.
 /// <code>
-///   before it joins: read the journal --caught up--> compare with the view --some are missing--> read and compare again --> record and report
+///   read the journal --caught up--> compare with the view --some are missing--> read and compare again --> record and report
 /// </code>
 /// The second pass allows for changes that the cluster made meanwhile. Deletions and creations reach the journal before the replicas.
 /// So the second read drops what was deleted normally, and the second comparison drops what was being created.
 /// </summary>
 public sealed class LossDetector
 {
-    /// <summary>The start waits this long for each of the two phases. After that the check continues in the background.</summary>
-    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(10);
-
     private static readonly TimeSpan AgentTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ViewPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
@@ -33,36 +30,29 @@ public sealed class LossDetector
     private readonly TimeProvider _clock;
     private readonly ILoggingAdapter _log;
     private readonly long _startedAt;
-    private readonly TaskCompletionSource _hasRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _hasReported = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<CheckpointNode> _node = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _running;
 
-    private LossDetector(ActorSystem system, JournalOptions journal, TimeProvider clock)
+    /// <summary>Begins to read the journal.</summary>
+    public LossDetector(ActorSystem system, JournalOptions journal, TimeProvider clock)
     {
         (_journal, _clock, _startedAt) = (journal, clock, AisTime.Now(clock));
         _log = Akka.Event.Logging.GetLogger(system, typeof(LossDetector));
         _running = Task.Run(() => RunAsync(system));
     }
 
-    /// <summary>Reads the journal. Call it before the host joins: from then on an open of a lost name removes its rows.</summary>
-    /// <param name="clusterRuns">Ends the wait for the read, since a running cluster already answers such opens.</param>
-    public static async Task<LossDetector> BeginAsync(
-        ActorSystem system, JournalOptions journal, Task clusterRuns, TimeProvider clock, CancellationToken waiting)
-    {
-        var detector = new LossDetector(system, journal, clock);
-        await detector.BrieflyAsync(Task.WhenAny(detector._hasRead.Task, clusterRuns), waiting);
-        return detector;
-    }
+    /// <summary>
+    /// Until this ends, no entity of this host records a checkpoint as lost. So each loss is still in the journal's rows, or in the record.
+    /// </summary>
+    public bool IsCounting => !_hasReported.Task.IsCompleted && !_running.IsCompleted;
 
     /// <summary>The check continues as soon as this node has caught up.</summary>
     public void Follow(CheckpointNode node) => _node.SetResult(node);
 
     /// <summary>Waits for the report, so that a host that says "ready" shows it.</summary>
-    public Task ReportedAsync(CancellationToken waiting) => BrieflyAsync(_hasReported.Task, waiting);
-
-    private async Task BrieflyAsync(Task step, CancellationToken waiting) =>
-        await Task.WhenAny(step, _running, Task.Delay(StartWait, _clock, waiting));
+    public Task ReportedAsync(CancellationToken waiting) =>
+        Task.WhenAny(_hasReported.Task, _running, Task.Delay(Timeout.InfiniteTimeSpan, _clock, waiting));
 
     private async Task RunAsync(ActorSystem system)
     {
@@ -86,7 +76,6 @@ public sealed class LossDetector
         HashSet<IncarnationId> listed = [];
         if (!_journal.IsInCluster)
             await ListAsync();
-        _hasRead.SetResult();
         var node = await _node.Task.WaitAsync(stop);
         await node.Filled.WaitAsync(stop);
         if (_journal.IsInCluster)

@@ -40,6 +40,24 @@ public sealed class CheckpointViewTests : EntityActorTests
         Assert.NotEqual(one, (await OpenedAsync(Some.Create(OnB, number: 10))).Incarnation);
     }
 
+    [Fact(DisplayName = "An open of a lost name waits until the starting host has counted the loss")]
+    public async Task Lost_and_not_counted()
+    {
+        var one = await CreatedAsync(OnA);
+        Agent.Lives.Clear();
+        IsCountingLosses = true;
+        await RestartEntityAsync();
+
+        var early = AskAsync(Some.Create(OnB, number: 9, deadline: After(1)));
+        await EventuallyAsync(() => early.IsCompleted, "an answer");
+        Assert.Equal(AisStatus.TryAgain, (await early).Status);
+
+        IsCountingLosses = false;
+        var late = OpenedAsync(Some.Create(OnB, number: 10));
+        await EventuallyAsync(() => late.IsCompleted, "an answer");
+        Assert.NotEqual(one, (await late).Incarnation);
+    }
+
     [Fact(DisplayName = "Replicas of which the journal knows nothing are deleted, by a ping at the latest")]
     public async Task Unknown_replicas()
     {

@@ -42,6 +42,8 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
     private protected CheckpointEntityOptions Options { get; set; } =
         CheckpointEntityOptions.From(Akka.Configuration.Config.Empty) with { AbsentLinger = TimeSpan.FromHours(1), PassivateAfter = TimeSpan.FromDays(1000) };
 
+    private protected bool IsCountingLosses { get; set; }
+
     private protected IActorRef Entity { get; private set; } = ActorRefs.Nobody;
 
     /// <summary>A deadline this far from now, by the entity's monotonic clock.</summary>
@@ -73,7 +75,7 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
         var node = new NodeServices(home ?? Some.A, "node", new FaultyClock(Clock, Faults)) { Agent = Agent.Ref, ProvesUnwritten = failure => failure is UnwrittenException };
         Entity = Region.ChildActorOf(CheckpointActor.Props(
             CheckpointEntityId.Of(Some.Name),
-            node,
+            node with { IsCountingLosses = () => IsCountingLosses },
             Options,
             host => _registries[host].Ref,
             () => Some.Incarnation(Interlocked.Increment(ref _incarnations)),

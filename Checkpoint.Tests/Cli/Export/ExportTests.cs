@@ -39,6 +39,23 @@ public sealed class ExportTests : IDisposable
         Assert.Empty(Directory.GetFiles(Path.GetDirectoryName(_file.Path)!));
     }
 
+    [Fact(DisplayName = "An export at a starting host waits for its count of lost checkpoints")]
+    public async Task Loss_not_counted_yet()
+    {
+        Queue<HostReadiness> start = new([HostReadiness.Saving, HostReadiness.CatchingUp, HostReadiness.Ready]);
+        await using var host = HostWith(request => request.Command switch
+        {
+            GetNodeHosts => Ok(request, new NodeHosts(HostProtocol.Version, [new(FakeGateway.Host, null, start.Dequeue())])),
+            GetNodeLoss when start.Count == 0 => Ok(request, new NodeLoss(new(FoundAt: 5, Count: 1, [Samples.Words]))),
+            _ => null,
+        });
+
+        var run = await CliRun.OfAsync("export", _file.Path, "--socket", host.Path);
+
+        Assert.Equal(ExitCode.Refused, run.ExitCode);
+        Assert.Contains("the hosts have lost 1 checkpoint", run.Error, StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A checkpoint that was deleted and created again since the listing is exported as it is now")]
     public async Task Created_again()
     {

@@ -149,7 +149,7 @@ public static class ExportCommand
             _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
             if (!(replaces && forces))
-                _report.LastLoss = (await link.AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel)).Last;
+                _report.LastLoss = await link.LastLossAsync(cancel);
         }
 
         private void NoteAge(MirrorProtocol.MirrorStatus mirror)

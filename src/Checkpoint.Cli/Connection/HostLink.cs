@@ -173,6 +173,21 @@ public sealed class HostLink : IAsyncDisposable
         }
     }
 
+    /// <summary>A starting host knows of losses only when it has caught up and saved, so this waits for that.</summary>
+    public async Task<SessionProtocol.Loss?> LastLossAsync(CancellationToken cancel)
+    {
+        if (!IsMirror)
+            await CallAsync(RequireStartedAsync, cancel);
+        return (await AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel)).Last;
+
+        async ValueTask RequireStartedAsync(CheckpointClient client)
+        {
+            var hosts = await client.Calls.CallAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
+            if (hosts.Rows.Any(row => row.Host == _welcome.Host && row.Readiness is HostReadiness.CatchingUp or HostReadiness.Saving))
+                throw new CheckpointException(AisStatus.TryAgain, $"{HostName} is not ready, so it may not know of lost checkpoints yet");
+        }
+    }
+
     /// <summary>For commands that send content, because hosts of 0.9 may still run a cluster that cannot store it.</summary>
     /// <exception cref="CliFailure">The cluster's protocol is older than this release speaks.</exception>
     public async Task RequireProtocolAsync(CancellationToken cancel)
