@@ -105,7 +105,7 @@ public sealed partial class HostMachine
         _expirations = new Expirations(_context, _replicas);
         _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery) { IsStuck = IsDrainStuck };
         _claims = new PrimaryClaims(_context, _keeper, _replicas, _recovery, _requests, _controls, _drain);
-        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery);
+        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery) { FindUnsaved = FindUnsaved };
         _notes = new EntityNotes(_context, _replicas);
         _slowLinks = new SlowLinks(_context, _delays);
         _stuck = new StuckCommits(_context, _keeper, _replicas, _barriers, _delays);

@@ -14,6 +14,7 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
     private const int FullPercent = 95;
 
     private readonly Dictionary<HostId, long> _sent = [];
+    private readonly Dictionary<HostId, HolesUnderway> _holes = [];
 
     /// <summary>This host can hold no section that grows.</summary>
     public bool IsOutOfMemory { get; set; }
@@ -24,7 +25,11 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
     /// <summary>Of this host.</summary>
     public Func<bool> IsStoreFailing { get; set; } = () => false;
 
-    public void OnAdopted() => _sent.Clear();
+    public void OnAdopted()
+    {
+        _sent.Clear();
+        _holes.Clear();
+    }
 
     /// <summary>Kept for writes that make nothing longer, so that who fills a host up does not stop those who only update.</summary>
     private long Reserve => MemoryReserve.Of(context.Options.BytesMax, context.Options.LogBytesMax);
@@ -83,6 +88,7 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
                 continue;
             var peer = heartbeats.Of(host);
             var underway = Math.Max(0, Saturating.Subtract(_sent.GetValueOrDefault(host), peer.Received));
+            underway += _holes.GetValueOrDefault(host)?.Beyond(peer.Received) ?? 0;
             var room = Math.Max(0, Saturating.Subtract(Saturating.Subtract(peer.Credit, underway), reserve));
             if (room < bytes)
                 return $"{host} takes {room} more bytes from this host, and the update has {bytes}";
@@ -118,9 +124,48 @@ internal sealed class Quota(MachineContext context, ViewKeeper keeper, Heartbeat
             _sent[peer.Host] = _sent.GetValueOrDefault(peer.Host) + entry.Bytes;
     }
 
+    /// <summary>After <see cref="Count"/>: the zeros between a section's end and a write beyond it take memory, but are not sent.</summary>
+    /// <param name="growth">Bytes by which the update makes sections longer.</param>
+    public void CountHoles(Replica replica, LogEntry entry, long growth)
+    {
+        if (growth <= 2 * entry.Bytes)
+            return; // Each host counts that much for any update.
+        if (replica.Pending is { IsOpaque: true })
+            replicas.ForeseeGrowth(replica, entry, growth);
+        foreach (var peer in replica.Orderer!.Peers)
+        {
+            if (!_holes.TryGetValue(peer.Host, out var holes))
+                _holes.Add(peer.Host, holes = new());
+            holes.Add(replica, entry.Sequence, _sent[peer.Host], growth - entry.Bytes);
+        }
+    }
+
     /// <summary>Bytes that a change may add to each host, to an upper bound.</summary>
     /// <param name="growthBytes">As <see cref="ContentVerdict"/> has them.</param>
     public static long DemandOf(ContentOp op, long growthBytes) => op is ContentOp.CreateSection
         ? LogEntry.OverheadBytes + growthBytes
         : Math.Max(LogEntry.OverheadBytes + op.DataBytes, growthBytes);
+
+    /// <summary>The holes that one host's credit may not reflect yet. It sees those of a long vector only when it applies that.</summary>
+    private sealed class HolesUnderway
+    {
+        private readonly Queue<(Replica Replica, long Sequence, long Sent, long Bytes)> _updates = [];
+        private long _bytes;
+
+        /// <param name="sent">The bytes of all updates that the host was sent, up to this one.</param>
+        public void Add(Replica replica, long sequence, long sent, long bytes)
+        {
+            _updates.Enqueue((replica, sequence, sent, bytes));
+            _bytes += bytes;
+        }
+
+        /// <summary>Forgets the updates that the host has received, and that are applied here.</summary>
+        public long Beyond(long received)
+        {
+            while (_updates.TryPeek(out var oldest) && oldest.Sent <= received
+                && (oldest.Replica.Orderer is null || oldest.Replica.Mark >= oldest.Sequence))
+                _bytes -= _updates.Dequeue().Bytes;
+            return _bytes;
+        }
+    }
 }

@@ -224,8 +224,11 @@ internal sealed class Replica(IncarnationState state)
     /// <summary>Bytes that this incarnation costs this host.</summary>
     public long FootprintBytes => (Table?.FootprintBytes ?? Fill?.BytesTaken ?? 0) + (Table?.DeletionsBytes ?? 0) + Math.Max(Log.Bytes, PendingGrowth);
 
+    /// <summary>At the primary: the last long vector, which is not taken in, and the bytes that it adds by its check.</summary>
+    public (long Sequence, long Bytes) ForeseenGrowth { get; set; }
+
     /// <summary>Bytes by which what is taken in will make the sections longer. A write far beyond a section's end adds more than it has.</summary>
-    public long PendingGrowth => _pending?.Growth ?? 0;
+    public long PendingGrowth => (_pending?.Growth ?? 0) + (IsFull && Mark < ForeseenGrowth.Sequence ? ForeseenGrowth.Bytes : 0);
 
     /// <summary>What holds between two steps of its host.</summary>
     /// <exception cref="InvalidOperationException">An invariant is broken.</exception>

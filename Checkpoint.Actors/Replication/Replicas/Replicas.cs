@@ -212,6 +212,13 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         _isStale = true;
     }
 
+    /// <summary>A long vector counts with all that it adds from now on, and not only once it is applied.</summary>
+    public void ForeseeGrowth(Replica replica, LogEntry entry, long growth)
+    {
+        replica.ForeseenGrowth = (entry.Sequence, growth);
+        CountHoles(entry, growth);
+    }
+
     /// <summary>What an update adds beyond its own bytes: the zeros between a section's end and a write behind it.</summary>
     private void CountHoles(LogEntry entry, long growth)
     {

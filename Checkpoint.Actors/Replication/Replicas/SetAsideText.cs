@@ -22,5 +22,7 @@ internal static class SetAsideText
     public static ContentResult Result(Replica replica) => new(AisStatus.Library, Reason(replica));
 
     public static string Reason(Replica replica) =>
-        $"{replica.Name} is quarantined at update {replica.SetAsideAt}, which could not be applied; close and unlink work, and the name can be created again";
+        $"{replica.Name} is quarantined at update {replica.SetAsideAt}, which could not be applied; " + (replica.IsSaved
+            ? "the stores keep what they had saved until it is unlinked: 'checkpoint export --store' reads that of a stopped host"
+            : "close and unlink work, and the name can be created again");
 }

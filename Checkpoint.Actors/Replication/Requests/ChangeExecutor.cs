@@ -111,7 +111,9 @@ internal sealed class ChangeExecutor(
             op = create with { Owner = _fencing.Owner(replica, change.Session, host) };
         }
 
-        var (result, concrete) = op is ContentOp.Transaction transaction ? Judge(replica, change.Session, transaction, verdict) : Judge(replica, op, verdict);
+        var (result, concrete, growth) = op is ContentOp.Transaction transaction
+            ? Judge(replica, change.Session, transaction, verdict)
+            : Judge(replica, op, verdict);
         if (result.Status == AisStatus.NoSpace)
             limitRefusals.OnNoSpace(replica, op, result.ErroneousIndex);
         if (concrete is null)
@@ -120,6 +122,7 @@ internal sealed class ChangeExecutor(
         var orderer = replica.Orderer!;
         var entry = orderer.Order(new LogBody.Content(concrete, change.Session, change.Handle, change.Number));
         quota.Count(entry, orderer);
+        quota.CountHoles(replica, entry, growth);
         return (result, entry.Sequence);
     }
 
@@ -149,16 +152,17 @@ internal sealed class ChangeExecutor(
         }
     }
 
-    private (ContentResult Result, ContentOp? Concrete) Judge(Replica replica, SessionId session, ContentOp.Transaction transaction, ContentVerdict? verdict)
+    private ContentVerdict Judge(Replica replica, SessionId session, ContentOp.Transaction transaction, ContentVerdict? verdict)
     {
         if (transaction.NeedsLink && replica.State.Unlinked)
-            return (new(AisStatus.BadOperation, $"{replica.Name} is unlinked"), null);
+            return ContentVerdict.Refused(new(AisStatus.BadOperation, $"{replica.Name} is unlinked"));
 
         // Only this host's clock ends a section. So no condition holds on one that is due here, and another host can ask whether it is.
         var expiry = verdict is null ? replica.Pending!.ExpiryBefore(transaction, context.Wall, context.Options.BatchMax) : verdict.Value.Expiry;
         var isRetry = _priority.ExpiryTimeOf(replica.Id, session, transaction) is not null;
         if (_priority.MustYield(replica.Id, session, transaction) || (expiry is not null && !isRetry && _priority.MustYield(replica.Id, expiry)))
-            return (new(AisStatus.TryAgain, "nothing was applied: another session is retrying a transaction on these sections"), null);
+            return ContentVerdict.Refused(
+                new(AisStatus.TryAgain, "nothing was applied: another session is retrying a transaction on these sections"));
         if (expiry is not null)
             replica.Orderer!.Order(new LogBody.Content(expiry, default, 0, 0));
         var judged = Judge(replica, transaction, verdict);
@@ -168,17 +172,19 @@ internal sealed class ChangeExecutor(
     }
 
     /// <summary>A check that throws refuses the change: it enters no log, and nothing has changed.</summary>
-    private (ContentResult Result, ContentOp? Concrete) Judge(Replica replica, ContentOp op, ContentVerdict? verdict)
+    private ContentVerdict Judge(Replica replica, ContentOp op, ContentVerdict? verdict)
     {
         try
         {
             context.Options.ContentFault?.Invoke(ContentStep.Check, replica.Name, op);
-            var (result, concrete, growth) = verdict ?? replica.Table!.Check(op, replica.Pending!, context.NextRandom);
-            return concrete is null ? (result, null) : Room(replica, concrete, growth) is { } refused ? (refused, null) : (result, concrete);
+            var judged = verdict ?? replica.Table!.Check(op, replica.Pending!, context.NextRandom);
+            return judged.Concrete is { } concrete && Room(replica, concrete, judged.GrowthBytes) is { } refused
+                ? ContentVerdict.Refused(refused)
+                : judged;
         }
         catch (Exception e)
         {
-            return (new(AisStatus.Library, replicas.CallFailed(replica, $"The check of a {op.GetType().Name}", e)), null);
+            return ContentVerdict.Refused(new(AisStatus.Library, replicas.CallFailed(replica, $"The check of a {op.GetType().Name}", e)));
         }
     }
 

@@ -47,6 +47,12 @@ public static class UpgradeCommand
         {
             throw CliFailure.Refused(slow.Status, $"nothing was done: {slow.Reason}", "repair the link, or restart the hosts in turn with one of these settings");
         }
+        catch (CheckpointException late) when (late.Status == AisStatus.Timeout)
+        {
+            const string Advice = "repeat this command until it succeeds, and do not stop all hosts before that. "
+                + "'checkpoint status' shows what they wait for";
+            throw CliFailure.Refused(late.Status, late.Reason, Advice);
+        }
         catch (CheckpointException refused) when (refused.Status == AisStatus.BadOperation)
         {
             var advice = isForced || before.Rows.Any(row => row.Release?.NewestProtocol == before.Protocol)
