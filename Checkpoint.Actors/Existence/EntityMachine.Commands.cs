@@ -114,10 +114,6 @@ internal sealed partial class EntityMachine
         return [];
     }
 
-    /// <summary>The state without the lost opener whose place a re-attaching client takes.</summary>
-    private CheckpointState Vacated(CheckpointProtocol.Open open) =>
-        State.PlaceOf(open, _lostAt) is { } place ? State.Leave(opener => opener == place, _lostAt[place.Host]) : State;
-
     /// <summary>
     /// Journal, then replicas, then the reply. What did not reach the replicas is deleted again, in the same order. A name without history has no start of
     /// its own: no replica is there to compare and no opener to call. Its term and its creation are one write, so that of two runs which both found nothing
@@ -130,6 +126,7 @@ internal sealed partial class EntityMachine
         yield return Record(Phase == EntityPhase.Dormant ? [Term(), created] : [created], AisStatus.TryAgain);
         Phase = EntityPhase.Ready;
         State = State.Join(created.Incarnation, open.Opener);
+        _soleCreators[created.Incarnation] = OpenerKey.Of(open.Opener);
 
         var state = IncarnationState.Of(created.Incarnation, open.Name, attributes, open.Opener.Host, created.CreationTime);
         if (attributes.Flags.IsCollocated())
@@ -168,10 +165,8 @@ internal sealed partial class EntityMachine
         }
 
         yield return Record(join.StopRetention ? [new OpenedFirst(join.Life.Id)] : [], AisStatus.TryAgain);
-        if (_undercounted.Contains(join.Life.Id) && State.PlaceOf(open, _lostAt) is { } taken)
-            Await(join.Life.Id, _lostAt[taken.Host]); // It may be the place of another one, who is still on the way.
-        if (State.PlaceOf(open, _lostAt) is not null)
-            _reattached.Add(join.Life.Id);
+        CountReattachment(join.Life.Id, open);
+        _soleCreators.Remove(join.Life.Id);
         State = Vacated(open).Join(join.Life.Id, open.Opener);
         Opened(join.Life.Id, open.Opener);
     }
@@ -208,6 +203,9 @@ internal sealed partial class EntityMachine
         _closed.Add(key);
         if (close.Incarnation == default && State.OpenedBy(key) is { } life)
             _undercounted.Add(life.Id); // An open is taken back. If it was one that re-attached, it has used up its place, and comes again.
+        if (close.Opener.Flags.HasFlag(CheckpointProtocol.Opener.Replaced) && State.OpenedBy(key) is { } kept)
+            CountReplacement(kept.Id, close.Opener);
+        yield return Record([.. NeedlessCreation(close.Incarnation, close.Opener)], AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
         foreach (var wait in Depart(CheckpointRules.Leaves(close), _now, close.Origin))
             yield return wait;
         Done();

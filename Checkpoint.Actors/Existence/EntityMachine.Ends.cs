@@ -38,6 +38,8 @@ internal sealed partial class EntityMachine
         _awaitedSince.Remove(incarnation);
         _unnoted.Remove(incarnation);
         _undercounted.Remove(incarnation);
+        _soleCreators.Remove(incarnation);
+        _surplus.Forget(incarnation);
     }
 
     private IEnumerable<Wait?> CloseOrphans()
@@ -55,20 +57,16 @@ internal sealed partial class EntityMachine
     }
 
     /// <summary>
-    /// What somebody may come back to is only unlinked for the time being: its name is free, and it stays until <see cref="CloseOrphans"/>. Nor does the journal say
-    /// that it is closed: a later run would not wait for anybody, and end its retention.
+    /// What somebody may come back to stays until <see cref="CloseOrphans"/>, and a close does not free its name. Nor does the journal
+    /// say that it is closed: a later run would not wait for anybody, and end its retention.
     /// </summary>
     private IReadOnlyList<IEvent> Spared(IReadOnlyList<IEvent> rows) => [.. rows.SelectMany(row => row switch
     {
-        Deleted { Reason: DeletionReason.Closed } closed when IsInRestoreGrace && _awaitedSince.ContainsKey(closed.Incarnation) && !State.Lives[closed.Incarnation].Unlinked => [],
-        Deleted { Reason: DeletionReason.Closed } closed when MayBeOpenOnStoppedHost(closed.Incarnation) => [],
+        Deleted { Reason: DeletionReason.Closed, Incarnation: var id } when _awaitedSince.ContainsKey(id) && !IsUnlinked(id) => [],
         Deleted deleted when _awaitedSince.ContainsKey(deleted.Incarnation) => Hidden(State.Lives[deleted.Incarnation], deleted),
         ClosedLast { Time: not AisTime.End } closed when _awaitedSince.ContainsKey(closed.Incarnation) => [],
         _ => [row],
     })];
-
-    private bool MayBeOpenOnStoppedHost(IncarnationId incarnation) =>
-        _awaitedSince.ContainsKey(incarnation) && CountedUntil(incarnation) > _now;
 
     private static IEnumerable<IEvent> Hidden(CheckpointLife life, Deleted deleted)
     {

@@ -21,7 +21,7 @@ internal sealed partial class EntityMachine
     /// </summary>
     private readonly Dictionary<IncarnationId, long> _awaitedSince = [];
 
-    /// <summary>Those awaited ones that this run found open without a note, so that any stopped host may have handles of them.</summary>
+    /// <summary>Those awaited ones of which any stopped host may have handles, as when this run found them open without a note.</summary>
     private readonly HashSet<IncarnationId> _unnoted = [];
 
     /// <summary>Somebody may come back to these, however late, for whom no place is kept.</summary>
@@ -29,6 +29,9 @@ internal sealed partial class EntityMachine
 
     /// <summary>A program that has reattached may have taken the place of another, so the lost openers of these name the wrong sessions.</summary>
     private readonly HashSet<IncarnationId> _reattached = [];
+
+    /// <summary>The open that has created each of these in this run, as long as no other has joined it.</summary>
+    private readonly Dictionary<IncarnationId, OpenerKey> _soleCreators = [];
     private readonly Queue<(SessionRegistryProtocol.Present Present, ImmutableHashSet<OpenerKey> Gone)> _answers = [];
     private readonly ClosedOpeners _closed = new();
 
@@ -59,32 +62,28 @@ internal sealed partial class EntityMachine
         yield return (Math.Max(State.NextRetentionEnd, Math.Max(_heldBackUntil, _restoreGraceEnd)), EndRetentions);
         if (_awaitedSince.Count > 0)
             yield return (Math.Max(AwaitedUntil, Math.Max(_heldBackUntil, _restoreGraceEnd)), CloseOrphans);
-        foreach (var (incarnation, since) in _awaitedSince)
+        foreach (var incarnation in _awaitedSince.Keys)
             if (IsInRestoreGrace && IsUnlinked(incarnation))
-                yield return (Math.Max(GraceEnd(since), _heldBackUntil), CloseOrphans);
-        foreach (var (host, lostAt) in _lostAt)
-        {
-            var counted = Math.Max(lostAt, StoppedUntil(host));
+                yield return (Math.Max(GraceEnd(CountedUntil(incarnation)), _heldBackUntil), CloseOrphans);
+        foreach (var (host, counted) in CountedHosts())
             yield return (Math.Max(GraceEnd(counted), _lostKeptUntil), () => CloseLost(host));
-            if (counted > lostAt && UnlinkedOpenersOn(host) is { Count: > 0 } unlinked)
-                yield return (Math.Max(GraceEnd(lostAt), _lostKeptUntil), () => Depart(unlinked.Contains, lostAt));
-        }
-
+        if (_lostAt.Count > 0 && MovedOpener() is { } moved)
+            yield return (_now, () => CloseMoved(moved));
         if (_lostAt.Count > 0 && EndedOpeners() is { Count: > 0 } ended)
             yield return (_now, () => Depart(ended.Contains, _now));
     }
 
     private long StoppedUntil(HostId host) => Stopped?.Until(host) ?? long.MinValue;
 
-    /// <summary>The host has stopped cleanly, and its handles still count for the retention.</summary>
+    /// <summary>The host has stopped cleanly, and its handles still count.</summary>
     private bool IsStopped(HostId host) => StoppedUntil(host) > _now;
 
-    /// <summary>An unlinked checkpoint has no retention, and its memory is wanted back, so it waits for no stopped host.</summary>
-    private HashSet<CheckpointProtocol.Opener> UnlinkedOpenersOn(HostId host) =>
-        [.. State.Lives.Values.Where(life => life.Unlinked).SelectMany(life => life.Openers.Values).Where(opener => opener.Host == host)];
+    /// <summary>The lost hosts, each with the time from which the grace period of its handles counts.</summary>
+    private IEnumerable<KeyValuePair<HostId, long>> CountedHosts() =>
+        _lostAt.Select(lost => KeyValuePair.Create(lost.Key, Math.Max(lost.Value, StoppedUntil(lost.Key))));
 
     /// <summary>From when the grace period and the retention of an awaited incarnation count.</summary>
-    private long CountedUntil(IncarnationId incarnation) => _unnoted.Contains(incarnation) && !IsUnlinked(incarnation)
+    private long CountedUntil(IncarnationId incarnation) => _unnoted.Contains(incarnation)
         ? Math.Max(_awaitedSince[incarnation], Stopped?.UntilAny() ?? long.MinValue)
         : _awaitedSince[incarnation];
 
@@ -332,6 +331,7 @@ internal sealed partial class EntityMachine
     private IEnumerable<Wait?> TakeAnswer()
     {
         var (present, gone) = _answers.Dequeue();
+        yield return Record([.. present.Opens.SelectMany(open => NeedlessCreation(open.Incarnation, open.Opener))], AisStatus.TryAgain);
         gone = gone.Union(present.Opens.Where(IsCountedElsewhere).Select(open => OpenerKey.Of(open.Opener)));
         foreach (var wait in Depart(opener => gone.Contains(OpenerKey.Of(opener)), _now))
             yield return wait;
@@ -342,6 +342,12 @@ internal sealed partial class EntityMachine
     /// <summary>Two runs have answered its open, with two incarnations. Its host knows which answer it took.</summary>
     private bool IsCountedElsewhere(SessionRegistryProtocol.OpenPresent open) =>
         open.Incarnation != default && State.OpenedBy(OpenerKey.Of(open.Opener)) is { } life && life.Id != open.Incarnation;
+
+    /// <summary>A copy of an open has created a checkpoint after an unlink, although the program has got the one before it.</summary>
+    /// <param name="taken">The incarnation that the program has.</param>
+    private IEnumerable<IEvent> NeedlessCreation(IncarnationId taken, CheckpointProtocol.Opener opener) => _soleCreators
+        .Where(created => taken != default && created.Key != taken && created.Value == OpenerKey.Of(opener))
+        .Select(created => new Deleted(created.Key, DeletionReason.NotCreated));
 
     private void Join(SessionRegistryProtocol.Present present)
     {

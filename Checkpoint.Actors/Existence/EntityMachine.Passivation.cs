@@ -46,7 +46,7 @@ internal sealed partial class EntityMachine
     private bool IsAtRest =>
         _errands.IsEmpty && !_commands.AnyWaits && _inFlight.Count == 0 && _awaitedSince.Count == 0 && _answers.Count == 0 && _rollCall is null or { IsComplete: true }
         && !State.IsAbsent && State.OpenerCount <= (_options.IsResident && !IsLeaving ? 0 : EntityNote.OpenersMax)
-        && !_lostAt.Keys.Any(host => State.Lives.Values.Any(life => life.HasOpenerOn(host) && (life.Unlinked || !IsStopped(host))));
+        && !_lostAt.Keys.Any(host => !IsStopped(host) && State.Lives.Values.Any(life => life.HasOpenerOn(host)));
 
     private bool IsLeaving => _leaveAt != AisTime.End;
 

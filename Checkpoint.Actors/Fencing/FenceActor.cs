@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Checkpoint.Actors.Existence;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
@@ -15,12 +16,14 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly MachineGate _machine;
+    private readonly StoppedHosts _relays;
     private readonly SessionFences<IActorRef> _fences;
     private bool _isPassQueued;
 
-    public FenceActor(HostId self, MachineGate machine)
+    public FenceActor(HostId self, MachineGate machine, StoppedHosts relays)
     {
         _machine = machine;
+        _relays = relays;
         _fences = new(self)
         {
             End = session => session.Tell(new Abandoned()),
@@ -32,7 +35,8 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(HostId self, MachineGate machine) => Akka.Actor.Props.Create(() => new FenceActor(self, machine));
+    public static Props Props(HostId self, MachineGate machine, StoppedHosts relays) =>
+        Akka.Actor.Props.Create(() => new FenceActor(self, machine, relays));
 
     protected override void OnReceive(object message)
     {
@@ -48,9 +52,11 @@ internal sealed class FenceActor : UntypedActor, IWithTimers
                 _fences.Remove(Sender);
                 break;
             case Begin begin:
+                _relays.OnFenced(begin.Key, _machine.Now);
                 _fences.Begin(Sender, begin.Key);
                 break;
             case PeerMessage.Fence fence:
+                _relays.OnFenced(fence.Key, _machine.Now);
                 _fences.OnAsked(fence.Sender, fence.Key);
                 break;
             case PeerMessage.FenceConfirmed confirmed:

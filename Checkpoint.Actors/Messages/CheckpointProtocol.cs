@@ -61,11 +61,23 @@ public static class CheckpointProtocol
         /// <summary>R6: a flag of ours for the opens of a remote session.</summary>
         public const OpenFlags Remote = (OpenFlags)0x40;
 
+        /// <summary>
+        /// A flag of ours, only in a close: a lost session gives the handle up because one like it was reattached. This needs
+        /// <see cref="ProtocolFor.ReplacedHandles"/>.
+        /// </summary>
+        public const OpenFlags Replaced = (OpenFlags)0x08;
+
         /// <summary>OpenSAF keeps retention times in ticks of 10 ms; its programs rely on "gone at Close" below one.</summary>
         public const long RetentionTick = 10 * AisTime.NanosecondsPerMillisecond;
 
         /// <summary>Where this open puts a replica of a collocated checkpoint.</summary>
         internal HostId ReplicaHost => Flags.HasFlag(Remote) ? HostId.Remote : Host;
+
+        /// <summary>An import has created the checkpoint with this open.</summary>
+        internal bool IsImporter => Flags.HasFlag(OwnOpenFlags.KeepsImport | OpenFlags.Create);
+
+        /// <summary>An operator's command, for which an imported checkpoint is not kept.</summary>
+        internal bool IsVisitor => Flags.HasFlag(OwnOpenFlags.KeepsImport) && !IsImporter;
     }
 
     public sealed record Opened(ulong Number, IncarnationId Incarnation, CreationAttributes Attributes)

@@ -88,12 +88,14 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
         var agent = Watched(
             ReplicaAgent.Props(machine, self, clock, options.Agent, new AgentNeighbours(views, map), options.Faults, memory, sockets), "agent");
         members.Tell(new MemberDirectory.UseAgent(agent));
+        var stoppedRelays = new Existence.StoppedHosts();
         var services = new NodeServices(self, options.NodeName, clock)
         {
             Agent = agent,
             Map = map,
             Members = members,
-            Fences = Watched(FenceActor.Props(self, machine), FenceActor.Name),
+            StoppedRelays = stoppedRelays,
+            Fences = Watched(FenceActor.Props(self, machine, stoppedRelays), FenceActor.Name),
             KeptHandles = Watched(KeptHandles.Props(self, machine), KeptHandles.Name),
             ReattachHold = new(options.Entities.ReattachGrace),
             Machine = machine,

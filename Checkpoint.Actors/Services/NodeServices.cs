@@ -66,5 +66,7 @@ public sealed record NodeServices(HostId Self, string NodeName, TimeProvider Clo
 
     internal StoppedHosts StoppedHosts { get; } = new();
 
+    internal StoppedHosts StoppedRelays { get; init; } = new();
+
     internal ReattachHold ReattachHold { get; init; } = new(TimeSpan.Zero);
 }

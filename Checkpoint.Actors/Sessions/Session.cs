@@ -67,6 +67,7 @@ public sealed class Session : ReceiveActor
             WantsPrimary = setup.Link?.WantsPrimary == true,
             HasRemoteReplicas = setup.IsRemote,
             ClusterProtocol = () => setup.Node.Machine?.Protocol ?? 0,
+            RelayAwaitedUntil = () => setup.Relay is { } relay ? setup.Node.StoppedRelays.Until(relay.Id) : long.MinValue,
             RaisedAttributes = incarnation => setup.Node.Machine?.RaisedLimits.Of(incarnation),
         };
         _assembler = new ParcelAssembler(setup.Settings.Limits.InFlightBytesMax, room: _requests);
@@ -113,7 +114,11 @@ public sealed class Session : ReceiveActor
         _setup.Node.Fences?.Tell(new FenceActor.Add(_setup.Relay is { } relay ? [_setup.Id.FenceKey, relay.Run] : [_setup.Id.FenceKey]), Self);
         _link?.Opened(Self, _room);
         if (IsControl)
+        {
+            _setup.Node.StoppedRelays.OnConnected(_setup.Relay!.Id, _lastHeard);
             Greet(); // A join may take longer than the relay waits for a welcome. It is ready only with the view.
+        }
+
         if (_setup.Relay is { Member: { } member } node)
         {
             var facts = new NodeFacts(node.Name, LocalNode.AddressOf(_link!.Address), member.BootTime);
@@ -170,6 +175,8 @@ public sealed class Session : ReceiveActor
             return; // It says nothing of the client.
         _lastHeard = _setup.Node.Clock.GetTimestamp();
         _endsWhenSilent |= SessionProtocol.Heartbeat.EndWhenSilent.Equals(message);
+        if (IsControl && SessionProtocol.Heartbeat.RelayStops.Equals(message))
+            _setup.Node.StoppedRelays.OnStopped(_setup.Relay!.Id, _lastHeard);
         if (message is SessionProtocol.Heartbeat beat && _link is RemoteClientLink remote)
             remote.Confirmed(beat);
         if (message is SessionProtocol.Heartbeat { IsFence: true, IsAnswer: false } fence && _setup.Node.Fences is { } fences)

@@ -15,6 +15,7 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
     private const int FencesPerHeartbeat = 64;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
     private readonly Random _random = new(relay.Run.GetHashCode());
@@ -82,6 +83,18 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
         var frame = HostConnection.FrameOf(notice);
         foreach (var connection in connections)
             Send(connection, frame);
+    }
+
+    /// <summary>Tells the hosts that the relay stops, so that they keep the handles of its programs until it returns.</summary>
+    /// <returns>The addresses of those that have not confirmed it in time.</returns>
+    public async Task<IReadOnlyList<string>> AnnounceStopAsync()
+    {
+        List<Entry> told;
+        lock (_gate)
+            told = [.. Connected];
+        Notify(Heartbeat.RelayStops);
+        await Task.WhenAny(Task.WhenAll(told.Select(entry => entry.KnowsOfStop.Task)), Task.Delay(StopPatience, clock));
+        return [.. told.Where(entry => !entry.KnowsOfStop.Task.IsCompleted).Select(entry => entry.Address)];
     }
 
     private static void Send(HostConnection connection, byte[] frame)
@@ -167,6 +180,9 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
                     old.Confirm(fence.Number);
                     Changed();
                     continue;
+                case Heartbeat answer when answer.Number == Heartbeat.RelayStops.Number:
+                    entry.KnowsOfStop.TrySetResult();
+                    continue;
                 case ViewHosts view:
                     Learn(entry, connection, view);
                     Changed();
@@ -214,6 +230,8 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
         public Guid Cluster { get; set; }
 
         public long HeardAt { get; set; }
+
+        public TaskCompletionSource KnowsOfStop { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public string Trouble { get; set; } = "no answer yet";
 

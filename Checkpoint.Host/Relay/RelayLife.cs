@@ -54,6 +54,8 @@ internal static class RelayLife
         var reason = await stop;
         log.Info("stopping: {0}", reason);
         manager?.Stopping(reason);
+        foreach (var address in await relay.Hosts.AnnounceStopAsync())
+            Warn($"the host at {address} has not confirmed the stop, so it may keep handles only for checkpoint.entity.reattach-grace");
         return ExitCode.Left;
 
         void Warn(string text) => log.Warning("{0}", text);

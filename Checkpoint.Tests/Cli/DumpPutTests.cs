@@ -166,7 +166,7 @@ public sealed class DumpPutTests
         var change = Assert.Single(host.Received.OfType<SessionProtocol.Change>());
         var overwrite = Assert.IsType<ContentOp.Overwrite>(change.Op);
         Assert.Equal("hé"u8.ToArray(), overwrite.Data.ToArray());
-        Assert.Equal(new SessionProtocol.Open(Samples.Words, OpenFlags.Write, null), host.Received.First());
+        Assert.Equal(new SessionProtocol.Open(Samples.Words, OpenFlags.Write | OwnOpenFlags.KeepsImport, null), host.Received.First());
         Assert.IsType<SessionProtocol.Close>(host.Received.Last());
     }
 
@@ -208,18 +208,18 @@ public sealed class DumpPutTests
         Assert.Equal(AisTime.End, create.ExpirationTime);
     }
 
-    [Fact(DisplayName = "put gives a created section its time to live")]
+    [Fact(DisplayName = "put gives a created section its time to live, by the clock of the host")]
     public async Task Put_expires()
     {
         await using var host = new FakeGateway(request => [request.Command is SessionProtocol.Change { Op: ContentOp.Overwrite }
             ? new SessionProtocol.Answer(request.Id, AisStatus.NotExist)
             : new SessionProtocol.Answer(request.Id, AisStatus.Ok, Body: Samples.Answer(request.Command))]);
-        var before = AisTime.Now(TimeProvider.System);
 
         await CliRun.OfAsync("put", "words", "s", "--text", "x", "--expires", "1h", "--socket", host.Path);
 
         var create = Assert.IsType<ContentOp.CreateSection>(host.Received.OfType<SessionProtocol.Change>().Last().Op);
-        Assert.InRange(create.ExpirationTime - before, 3600 * AisTime.NanosecondsPerSecond, 3660 * AisTime.NanosecondsPerSecond);
+        var hostTime = ((MirrorProtocol.NodeMirrors)Samples.Answer(new MirrorProtocol.GetMirrors())!).Now;
+        Assert.InRange(create.ExpirationTime - hostTime, 3600 * AisTime.NanosecondsPerSecond, 3660 * AisTime.NanosecondsPerSecond);
     }
 
     [Theory(DisplayName = "put that cannot read its data sends nothing")]

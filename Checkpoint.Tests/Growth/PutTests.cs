@@ -1,5 +1,6 @@
 using Checkpoint.Cli;
 using Checkpoint.Client;
+using Checkpoint.Protocol;
 using Checkpoint.Tests.Cli.Export;
 
 namespace Checkpoint.Tests.Growth;
@@ -68,6 +69,18 @@ public sealed class PutTests(ExportHost host) : IAsyncLifetime
         Assert.NotEqual(ExitCode.Ok, refused.ExitCode);
         Assert.Null(await _program.TryShowAsync("x"));
         Assert.Equal("", (await host.OkAsync(["put", "x", section, "text", .. Words(right)])).Error);
+    }
+
+    [Fact(DisplayName = "put says why a collocated checkpoint without an active replica takes no section")]
+    public async Task No_active_replica()
+    {
+        var fresh = await host.RunAsync("put", "x", "s", "text", "--kind", "active-replica", "--collocated");
+        var attributes = new CreationAttributes(CreationFlags.WriteActiveReplica | CreationFlags.Collocated, 4096, 0, 4, 1024, 32);
+        await _program.OpenExactlyAsync("x", attributes, OpenFlags.Write, default);
+        var existing = await host.RunAsync("put", "x", "s", "text");
+
+        Assert.Contains("leave out --collocated", fresh.Error, StringComparison.Ordinal);
+        Assert.Contains("start the program that sets the active replica", existing.Error, StringComparison.Ordinal);
     }
 
     private static string[] Words(string options) => options.Split(' ', StringSplitOptions.RemoveEmptyEntries);

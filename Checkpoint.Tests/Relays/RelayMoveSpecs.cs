@@ -48,8 +48,30 @@ public sealed class RelayMoveSpecs : IAsyncLifetime
         if (!endsFirst)
             Signals.Send(program.Pid, Signal.Kill);
 
-        await Eventually.TrueAsync("the name is free", async () =>
-            await Application.StatusOfAsync(async () => await next.DescribeAsync(name)) == AisStatus.NotExist);
+        await Eventually.TrueAsync("its handle is closed", async () => (await next.DescribeAsync(name)).Openers == 0);
+    }
+
+    [Fact(DisplayName = "R2: a checkpoint with the retention 0 outlasts a clean stop of its program's relay, but not a kill")]
+    public async Task Clean_stop()
+    {
+        _cluster.Settings.Add("checkpoint.entity.reattach-grace=2s");
+        await _cluster.RunAsync(0);
+        var relay = _cluster.StartRelay();
+        await relay.ReadyAsync();
+        await using var witness = await ConnectAsync(_cluster.SocketPath(0));
+        await using var program = await ConnectAsync(_cluster.RelaySocket);
+        await program.OpenOrCreateAsync("brief", Brief);
+
+        Assert.Equal(0, await relay.StopAsync());
+
+        // The end of this retention shows that the grace period has passed.
+        await _cluster.CommandAsync(0, "put", "clock", "s", "x", "--retention", "3s");
+        await Eventually.TrueAsync("that retention ends", async () => await witness.TryShowAsync("clock") is null);
+        Assert.NotNull(await witness.TryShowAsync("brief"));
+        relay = _cluster.StartRelay("checkpoint.node-name=next-pod");
+        await relay.ReadyAsync();
+        relay.Kill();
+        await Eventually.TrueAsync("it is gone", async () => await witness.TryShowAsync("brief") is null);
     }
 
     [Fact(DisplayName = "R2: programs that wait in line at their relay for longer than the grace period keep their checkpoints")]

@@ -1,5 +1,6 @@
 using Checkpoint.Actors;
 using Checkpoint.Actors.Checkpoints;
+using Checkpoint.Actors.Existence;
 using Checkpoint.Actors.Sessions;
 using Checkpoint.Protocol;
 using static Checkpoint.Protocol.SessionProtocol;
@@ -9,9 +10,14 @@ namespace Checkpoint.Tests.Relays;
 public sealed class SessionLossTests
 {
     private static readonly CheckpointName Name = new("safCkpt=kept");
+    private static readonly HostId Relay = new("relay", 1);
 
     private readonly List<SessionEffect> _effects = [];
-    private readonly SessionState _state = new(
+    private readonly StoppedHosts _stopped = new();
+    private readonly SessionState _state;
+    private int _protocol = HostProtocol.Version;
+
+    public SessionLossTests() => _state = new(
         SessionId.New(isRelayed: false),
         new("a:1", 1),
         ProfileRules.For(Profile.Strict, AisVersion.B22)!,
@@ -20,6 +26,8 @@ public sealed class SessionLossTests
     {
         Times = new(Detection: 10, Lease: 5, Grace: 100),
         CanMove = true,
+        RelayAwaitedUntil = () => _stopped.Until(Relay),
+        ClusterProtocol = () => _protocol,
     };
 
     private IEnumerable<CheckpointCommand> Asked => _effects.OfType<SessionEffect.ToEntity>().Select(effect => effect.Command);
@@ -47,6 +55,49 @@ public sealed class SessionLossTests
         Tick(600, hasLease: true);
 
         Assert.Single(Asked.OfType<CheckpointProtocol.Close>());
+    }
+
+    [Theory(DisplayName = "R2: after a clean stop of its relay, the grace period begins when that relay returns, or after an hour")]
+    [InlineData("relay", 1000)]
+    [InlineData("another", 3600 * AisTime.NanosecondsPerSecond)]
+    public void Stopped_relay(string connecting, long graceBegins)
+    {
+        _state.Receive(new Request(1, 0, new Open(Name, OpenFlags.Read, null)), default, _effects);
+        _stopped.OnStopped(Relay, 0);
+        _state.Lose("it stopped", default, _effects);
+        Tick(999, hasLease: true);
+        _stopped.OnConnected(new(connecting, 2), 1000);
+        Tick(graceBegins + 99, hasLease: true);
+        Assert.Empty(Asked.OfType<CheckpointProtocol.Close>());
+
+        Tick(graceBegins + 100, hasLease: true);
+
+        Assert.Single(Asked.OfType<CheckpointProtocol.Close>());
+    }
+
+    [Fact(DisplayName = "R2: the handles of a program that ends while its relay stops are closed at once")]
+    public void Farewell_at_the_stop()
+    {
+        _state.Receive(new Request(1, 0, new Open(Name, OpenFlags.Read, null)), default, _effects);
+        _stopped.OnStopped(Relay, 0);
+
+        _state.Receive(new Farewell(AisStatus.Ok, "it has ended"), default, _effects);
+
+        Assert.Single(Asked.OfType<CheckpointProtocol.Close>());
+    }
+
+    [Theory(DisplayName = "R2: the close of a replaced handle says so, but not at the protocol of 0.9")]
+    [InlineData(ProtocolFor.ReplacedHandles, OpenFlags.Read | CheckpointProtocol.Opener.Replaced)]
+    [InlineData(ProtocolFor.ReplacedHandles - 1, OpenFlags.Read)]
+    public void Replaced(int protocol, OpenFlags flags)
+    {
+        _protocol = protocol;
+        _state.Receive(new Request(1, 0, new Open(Name, OpenFlags.Read, null)), default, _effects);
+        _state.Lose("it broke", default, _effects);
+
+        _state.Replace(handle: 1, default, _effects);
+
+        Assert.Equal(flags, Asked.OfType<CheckpointProtocol.Close>().Single().Opener.Flags);
     }
 
     [Fact(DisplayName = "R3: on a host that leaves, a session lasts until its updates are answered")]

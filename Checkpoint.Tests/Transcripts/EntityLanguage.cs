@@ -35,6 +35,8 @@ namespace Checkpoint.Tests.Transcripts;
 ///   stop a                             it stops cleanly; a view without it follows      drain a     nobody waits for it any more
 ///   resident                           runs that begin from now on are not passivated while the checkpoint is open
 ///   import p at a                      as "open p at a create", by 'checkpoint import'
+///   visit v at a                       as "open v at a", by another command of the operator
+///   replace p                          a lost session closes it, as after a reattachment
 ///   openers                            who has it open
 ///   wait 300                           milliseconds
 /// </code>
@@ -89,13 +91,23 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case ["entity" or "view", .. var hosts]:
                 See([.. hosts.Select(IdOf)], isTold: true);
                 break;
-            case ["open" or "attach", var program, "at", var host, "remotely"]:
+            case ["open" or "attach", var program, "at", var host, .., "remotely"]:
                 Begin(program, host, CheckpointProtocol.Opener.Remote);
                 Run(words[..^1], line);
                 break;
             case ["import", var program, "at", var host]:
-                Begin(program, host, OwnOpenFlags.Imports);
+                Begin(program, host, OwnOpenFlags.KeepsImport);
                 Run(["open", program, "at", host, "create"], line);
+                break;
+            case ["visit", var program, "at", var host]:
+                Begin(program, host, OwnOpenFlags.KeepsImport);
+                Run(["open", program, "at", host], line);
+                break;
+            case ["replace", var program]:
+                var kept = _programs[program].Opener;
+                kept = kept with { Flags = kept.Flags | CheckpointProtocol.Opener.Replaced };
+                _programs[program] = _programs[program] with { Opener = kept };
+                Run(["close", program], line);
                 break;
             case ["activate", var program]:
                 var (incarnation, activating) = _programs[program];

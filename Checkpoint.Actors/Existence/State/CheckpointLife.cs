@@ -38,6 +38,9 @@ public sealed record CheckpointLife(
         : Unlinked ? (closed == AisTime.End ? 0 : closed)
         : Saturating.Add(closed, RetentionDuration);
 
+    /// <summary>It was imported, and no program has opened it since.</summary>
+    public bool AwaitsFirstProgram => ClosedAt == AisTime.End && !Unlinked && Openers.Values.All(opener => opener.IsVisitor);
+
     public bool HasOpenerOn(HostId host) => Openers.Values.Any(opener => opener.Host == host);
 
     public CheckpointEvents.KeptIncarnation Keep() =>

@@ -61,9 +61,10 @@ public static class CheckpointRules
     /// <param name="by">The close that makes them leave; null when they were lost.</param>
     public static Record DecideLeave(
         this CheckpointState state, Func<CheckpointProtocol.Opener, bool> leaves, long time, RequestOrigin? by = null) =>
-        new([.. state.Lives.Values
-            .Where(life => !life.Openers.IsEmpty && life.Openers.Values.All(leaves))
-            .SelectMany(life => LastClose(life, Math.Max(time, life.LastLeft), by))]);
+        new([.. state.Lives.Values.SelectMany(life =>
+            EndsImport(life, leaves) ? [new ClosedLast(life.Id, AisTime.End, by)]
+            : !life.Openers.IsEmpty && life.Openers.Values.All(leaves) ? LastClose(life, Math.Max(time, life.LastLeft), by)
+            : [])]);
 
     /// <summary>
     /// An incarnation that is open in the journal but that no session of any host of the view has open: its openers were lost with
@@ -76,7 +77,9 @@ public static class CheckpointRules
 
     /// <summary>Sessions have it open although the journal says closed: retention must not run.</summary>
     public static Record DecideReopened(this CheckpointState state) =>
-        new([.. state.Lives.Values.Where(life => !life.Openers.IsEmpty && life.ClosedAt is not null).Select(life => new OpenedFirst(life.Id))]);
+        new([.. state.Lives.Values
+            .Where(life => !life.Openers.IsEmpty && life.ClosedAt is not null && !life.AwaitsFirstProgram)
+            .Select(life => new OpenedFirst(life.Id))]);
 
     public static Record DecideRetentionEnds(this CheckpointState state, long now) =>
         new([.. state.Lives.Values
@@ -101,6 +104,7 @@ public static class CheckpointRules
         {
             null => new Refuse(AisStatus.NotExist, $"no checkpoint {unlink.Name}"),
             { ClosedAt: not null } retained when retained.Openers.IsEmpty => new Record([new Deleted(retained.Id, DeletionReason.Unlinked, unlink.Origin)]),
+            { AwaitsFirstProgram: true } visited => new Record([new OpenedFirst(visited.Id), new Unlinked(visited.Id, unlink.Origin)]),
             { } open => new Record([new Unlinked(open.Id, unlink.Origin)]),
         };
 
@@ -174,7 +178,7 @@ public static class CheckpointRules
     private static CheckpointDecision DecideJoin(this CheckpointState state, CheckpointLife life, CheckpointProtocol.Opener opener) =>
         state.OpenersFull(opener) ?? new Join(
             life,
-            StopRetention: life.ClosedAt is not null,
+            StopRetention: life.ClosedAt is not null && !(life.AwaitsFirstProgram && opener.IsVisitor),
             AddReplica: life.Attributes.Flags.IsCollocated() && life.Openers.Values.All(other => other.ReplicaHost != opener.ReplicaHost));
 
     private static CheckpointDecision? OpenersFull(this CheckpointState state, CheckpointProtocol.Opener opener) =>
@@ -183,14 +187,15 @@ public static class CheckpointRules
             : null;
 
     private static IEnumerable<IEvent> LastClose(CheckpointLife life, long time, RequestOrigin? by = null) =>
-        IsJustImported(life) ? [new ClosedLast(life.Id, AisTime.End, by)]
+        life.AwaitsFirstProgram ? []
         : life.Unlinked || life.RetentionDuration == 0 || IsBelowTick(life) ? [new Deleted(life.Id, DeletionReason.Closed, by)]
         : life.ClosedAt is null ? [new ClosedLast(life.Id, time, by)]
         : []; // An open in flight that came to nothing: retention went on.
 
-    private static bool IsJustImported(CheckpointLife life) =>
-        life is { Unlinked: false, Openers.IsEmpty: false }
-        && life.Openers.Values.All(opener => opener.Flags.HasFlag(OwnOpenFlags.Imports));
+    private static bool EndsImport(CheckpointLife life, Func<CheckpointProtocol.Opener, bool> leaves) =>
+        !life.Unlinked
+        && life.Openers.Values.Any(opener => opener.IsImporter)
+        && life.Openers.Values.All(opener => opener.IsVisitor || (opener.IsImporter && leaves(opener)));
 
     /// <summary>The duration itself stays what was asked for: who opens the checkpoint meanwhile reads it back.</summary>
     private static bool IsBelowTick(CheckpointLife life) =>

@@ -3,8 +3,8 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Existence;
 
 /// <summary>
-/// The hosts that have stopped cleanly. Their programs still run and wait for them, so their handles count for the retention until the
-/// host returns, is drained, or an hour has passed. Thread-safe; times are monotonic.
+/// The hosts that have stopped cleanly. Their programs still run and wait for them, so their handles count as open until the host
+/// returns, is drained, or an hour has passed. A second instance has the relays, by name and run. Thread-safe; times are monotonic.
 /// </summary>
 internal sealed class StoppedHosts
 {
@@ -38,10 +38,15 @@ internal sealed class StoppedHosts
         lock (_stops)
         {
             _view = hosts;
-            foreach (var host in _stops.Keys.Where(HasReturned).ToList())
-                End(host, now);
+            EndAll(HasReturned, now);
         }
     }
+
+    /// <summary>A relay is in no view, so it has returned when another run of its name connects.</summary>
+    public void OnConnected(HostId relay, long now) => EndAll(stopped => stopped.Address == relay.Address && stopped != relay, now);
+
+    /// <summary>A relay fences its last run, so it has also returned if it has got another name, as a pod does.</summary>
+    public void OnFenced(ulong key, long now) => EndAll(stopped => stopped.Uid == (long)key, now);
 
     /// <summary>Until when the handles of that host count; <see cref="long.MinValue"/> if it has not stopped cleanly.</summary>
     public long Until(HostId host)
@@ -65,6 +70,15 @@ internal sealed class StoppedHosts
         foreach (var (old, _) in _stops.Where(stop => stop.Value.Since < since - (2 * Hour)).ToList())
             _stops.Remove(old);
         _stops.TryAdd(host, (since, until));
+    }
+
+    private void EndAll(Func<HostId, bool> hasReturned, long now)
+    {
+        lock (_stops)
+        {
+            foreach (var host in _stops.Keys.Where(hasReturned).ToList())
+                End(host, now);
+        }
     }
 
     private void End(HostId host, long now) => _stops[host] = _stops[host] with { Until = Math.Min(_stops[host].Until, now) };

@@ -40,7 +40,7 @@ internal sealed class EntityNotes(MachineContext context, Replicas replicas)
             if (replica.NotedOpeners is not { } openers)
                 due.Add(new WakeUp(replica.Name, context.Now));
             else if (LostAt(openers) is { } lostAt)
-                due.Add(new WakeUp(replica.Name, lostAt, HasLostOpeners: true) { KeptBy = KeptBy(replica, openers) });
+                due.Add(new WakeUp(replica.Name, lostAt, HasLostOpeners: true) { KeptBy = KeptBy(openers) });
             else if (replica.WakeAt < before)
                 due.Add(new WakeUp(replica.Name, replica.WakeAt));
         }
@@ -48,9 +48,8 @@ internal sealed class EntityNotes(MachineContext context, Replicas replicas)
         return due;
     }
 
-    private HostId? KeptBy(Replica replica, IReadOnlyList<NotedOpener> openers) => replica.State.Unlinked
-        ? null
-        : openers.Select(opener => opener.Host).Where(host => !_view!.Contains(host)).MaxBy(host => _lostAt[host]);
+    private HostId? KeptBy(IReadOnlyList<NotedOpener> openers) =>
+        openers.Select(opener => opener.Host).Where(host => !_view!.Contains(host)).MaxBy(host => _lostAt[host]);
 
     /// <summary>When the last of the openers' hosts was lost; null if all of them are in the view.</summary>
     private long? LostAt(IReadOnlyList<NotedOpener> openers)

@@ -19,8 +19,12 @@ public sealed partial class SessionState
     private long _deleteAt = AisTime.End;
     private long _closeAt = AisTime.End;
     private bool _keepsOpens;
+    private bool _isLost;
 
     public RemoteTimes Times { get; init; }
+
+    /// <summary>When the grace period begins if its relay has stopped cleanly; otherwise <see cref="long.MinValue"/>.</summary>
+    public Func<long> RelayAwaitedUntil { get; init; } = () => long.MinValue;
 
     /// <summary>Its client, or its relay, is on another machine and can reach other hosts.</summary>
     public bool CanMove { get; init; }
@@ -67,13 +71,14 @@ public sealed partial class SessionState
         effects.Add(new SessionEffect.Disconnect(
             reason, [.. _handles.Values.Select(handle => new SessionRegistryProtocol.OpenPresent(handle.Incarnation, handle.Opener))]));
         AwaitUpdates();
+        _isLost = true;
         End(deleteAt: _requestAt + Times.Lease, closeAt: now.After(Times.Grace), now, effects);
     }
 
     /// <summary>The client has reattached this handle in another session.</summary>
     public void Replace(ulong handle, SessionNow now, List<SessionEffect> effects)
     {
-        CloseKept(handle, effects);
+        CloseKept(handle, effects, ClusterProtocol() >= ProtocolFor.ReplacedHandles ? CheckpointProtocol.Opener.Replaced : OpenFlags.None);
         _closings.Proceed(NextNumber, now, effects);
     }
 
@@ -127,16 +132,17 @@ public sealed partial class SessionState
             _owned.Proceed(id, NextNumber, now, effects); // First of all: others wait for it.
         }
 
-        if (now.Monotonic >= _closeAt)
+        var awaitsRelay = _isLost && now.Monotonic < RelayAwaitedUntil() + Times.Grace;
+        if (now.Monotonic >= _closeAt && !awaitsRelay)
             foreach (var handle in _kept.Keys)
                 CloseKept(handle, effects);
     }
 
-    private void CloseKept(ulong handle, List<SessionEffect> effects)
+    private void CloseKept(ulong handle, List<SessionEffect> effects, OpenFlags why = OpenFlags.None)
     {
         if (!_kept.Remove(handle, out var kept))
             return;
         effects.Add(new SessionEffect.Absent(kept.Name, kept.Opener));
-        _closings.Add(kept.Name, kept.Incarnation, kept.Opener);
+        _closings.Add(kept.Name, kept.Incarnation, kept.Opener with { Flags = kept.Opener.Flags | why });
     }
 }

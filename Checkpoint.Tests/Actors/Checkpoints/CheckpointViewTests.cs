@@ -198,7 +198,7 @@ public sealed class CheckpointViewTests : EntityActorTests
         await EventuallyAsync(() => Agent.Lives.IsEmpty, "the deletion");
     }
 
-    [Fact(DisplayName = "Who was lost together with the entity finds the checkpoint within the grace, though the last opener that is known has closed it; its name is free")]
+    [Fact(DisplayName = "Who was lost with the entity finds the checkpoint and its name within the grace, after the last known close")]
     public async Task Awaited_by_the_next_run()
     {
         var one = await CreatedAsync(OnB, OnA);
@@ -208,7 +208,8 @@ public sealed class CheckpointViewTests : EntityActorTests
         await RestartEntityAsync();
         await DoneAsync(Some.Close(one, OnA, number: 6));
         Registry(A).Has(one);
-        await RefusedAsync(AisStatus.NotExist, Some.Open(OnA with { Handle = 2 }, number: 7));
+        Assert.Equal(one, (await OpenedAsync(Some.Open(OnA with { Handle = 2 }, number: 7))).Incarnation);
+        await DoneAsync(Some.Close(one, OnA with { Handle = 2 }, number: 10));
 
         var returned = Opener(C, session: 2);
         Assert.Equal(one, (await OpenedAsync(Some.Open(returned, number: 8, reattach: one))).Incarnation);

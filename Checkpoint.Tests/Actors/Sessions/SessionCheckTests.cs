@@ -62,7 +62,7 @@ public sealed class SessionCheckTests
     public void Own_flags()
     {
         var driver = new SessionDriver(protocol: ProtocolFor.RetentionFlags - 1);
-        foreach (var flag in new[] { OwnOpenFlags.Imports, OwnOpenFlags.RaisesRetention })
+        foreach (var flag in new[] { OwnOpenFlags.KeepsImport, OwnOpenFlags.RaisesRetention })
             Assert.Equal(AisStatus.NotSupported, driver.Refused(new Open("safCkpt=a", OpenFlags.Write | flag, null)));
     }
 

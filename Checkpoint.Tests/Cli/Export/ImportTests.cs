@@ -163,7 +163,7 @@ public sealed class ImportTests : IDisposable
     {
         WriteMany(1, retention: 0);
         await using var host = new FakeGateway(request =>
-            request.Command is SessionProtocol.Open open && open.Flags.HasFlag(OwnOpenFlags.Imports)
+            request.Command is SessionProtocol.Open open && open.Flags.HasFlag(OwnOpenFlags.KeepsImport)
                 ? [new SessionProtocol.Answer(request.Id, refusal, "unknown flags")]
                 : [AnswerOfEmpty(request)]);
 

@@ -100,7 +100,7 @@ public sealed class RoundTripTests(ExportHost host) : IAsyncLifetime
         Assert.Equal((3, Hour), (shown.NumSections, shown.RetentionDuration));
     }
 
-    [Fact(DisplayName = "import keeps a checkpoint with the retention 0 until its first open, and it goes at that program's close")]
+    [Fact(DisplayName = "import keeps a checkpoint with the retention 0 until a program opens it, and it goes at that program's close")]
     public async Task Kept_until_opened()
     {
         var attributes = Usual with { RetentionDuration = 0 };
@@ -111,6 +111,12 @@ public sealed class RoundTripTests(ExportHost host) : IAsyncLifetime
 
         Assert.Equal("", (await host.OkAsync("import", _file.Path)).Error);
 
+        await host.OkAsync("dump", "safCkpt=a");
+        await host.OkAsync("show", "safCkpt=a", "--sections");
+        await host.OkAsync("put", "safCkpt=a", "s", "x");
+        await host.OkAsync("get", "safCkpt=a", "s");
+        await host.OkAsync("delete", "safCkpt=a", "s");
+        await host.OkAsync("raise", "safCkpt=a", "--max-section-id-size", $"{attributes.MaxSectionIdSize + 1}");
         var shown = await program.ShowAsync("safCkpt=a");
         Assert.Equal((3, 0, 0), (shown.NumSections, shown.RetentionDuration, shown.NumOpeners));
         await program.Calls.CallAsync(new SessionProtocol.Close(await OpenAsync(program, "safCkpt=a", attributes)), default);

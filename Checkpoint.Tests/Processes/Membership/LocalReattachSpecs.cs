@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Host.Gateway;
@@ -23,8 +24,14 @@ public sealed class LocalReattachSpecs
     {
         await using var cluster = HostCluster.Of(3);
         cluster.Settings.Add(LongGrace);
+        cluster.Settings.Add("checkpoint.entity.passivate-after=1m");
         await cluster.StartAllAsync();
-        var name = Name("returning");
+
+        // Only an entity that outlives the host knows that nobody else will come back.
+        HostId[] hosts = [.. Enumerable.Range(0, 3).Select(index => new HostId(cluster.AddressOf(index), 0))];
+        var name = Enumerable.Range(0, 100)
+            .Select(number => Name($"returning{number}"))
+            .First(one => CheckpointHome.Of(one, hosts) == hosts[1]);
         await using var before = await ConnectAsync(cluster, 0);
         var first = await OpenedAsync(before, new Open(name, Both | OpenFlags.Create, Attributes(retention: TimeSpan.Zero)));
         var second = await OpenedAsync(before, new Open(name, OpenFlags.Read, null));

@@ -20,7 +20,7 @@ public static class DeleteCommand
     private static async Task RunAsync(Invocation invocation, CheckpointName name, SectionId[] ids, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
-        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Write, cancel: cancel), cancel);
+        var opened = await link.VisitAsync(name, OpenFlags.Write, cancel);
         var (deleted, missing) = (new List<SectionId>(), new List<SectionId>());
         try
         {

@@ -28,7 +28,7 @@ public static class DumpCommand
     private static async Task DumpNamedAsync(Invocation invocation, CheckpointName name, SectionId[] ids, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
-        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        var opened = await link.VisitAsync(name, OpenFlags.Read, cancel);
         using (var output = SectionOutput.Create(invocation, name, raw: true))
             GetCommand.Write(output, ids, await GetCommand.ReadAsync(link, opened, ids, cancel));
         await link.CloseAsync(opened, cancel);
@@ -37,7 +37,7 @@ public static class DumpCommand
     private static async Task DumpAllAsync(Invocation invocation, CheckpointName name, bool raw, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
-        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        var opened = await link.VisitAsync(name, OpenFlags.Read, cancel);
         var sections = await link.SectionsAsync(opened, cancel);
         var corrupted = sections.Where(section => section.State == SectionState.Corrupted).Select(section => section.Id).ToHashSet();
         var large = sections.Where(section => section.Size > RedisKeys.ValueMaxBytes).ToList();

@@ -26,7 +26,7 @@ public static class GetCommand
     private static async Task RunAsync(Invocation invocation, CheckpointName name, SectionId[] ids, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);
-        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        var opened = await link.VisitAsync(name, OpenFlags.Read, cancel);
         var buffers = await ReadAsync(link, opened, ids, cancel);
         using (var output = SectionOutput.Create(invocation, name, raw: true))
             Write(output, ids, buffers);

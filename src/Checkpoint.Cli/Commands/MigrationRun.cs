@@ -157,7 +157,7 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
                 $"Redis has {protectedKeys} keys; nothing was copied",
                 "name an empty database, because old keys would bring back what the application has deleted since. "
                 + "To repeat an interrupted copy, add --overwrite");
-        return await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        return await link.VisitAsync(name, OpenFlags.Read, cancel);
     }
 
     private static async Task<ICheckpoint> OpenAsync(

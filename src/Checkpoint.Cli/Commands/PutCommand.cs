@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Checkpoint.Cli.Arguments;
 using Checkpoint.Cli.Connection;
+using Checkpoint.Cli.Migration;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Views;
 using Checkpoint.Client;
@@ -57,6 +58,13 @@ public static class PutCommand
         private bool _checkpointCreated;
         private bool _sectionCreated;
 
+        /// <summary>Null if the section never expires.</summary>
+        private HostClock? _hostClock;
+
+        private string ActiveReplicaAdvice => _checkpointCreated
+            ? "only a program can set the active replica: leave out --collocated, or let the program create the checkpoint"
+            : "start the program that sets the active replica; 'checkpoint show NAME' shows the replicas";
+
         public bool HasExpires { get; init; }
 
         /// <summary>Nanoseconds; null if the command names none.</summary>
@@ -70,15 +78,21 @@ public static class PutCommand
             if (section.IsDefault && lifetime != AisTime.End)
                 throw new CliFailure(ExitCode.Usage, "the default section never expires", "leave out --expires, or name a section");
             await using var link = await invocation.ConnectAsync(cancel);
+            if (lifetime != AisTime.End)
+                _hostClock = await HostClock.ReadAsync(link, invocation.Terminal.Clock, cancel);
             var opened = await OpenAsync(link, cancel);
             var warnings = _checkpointCreated ? [] : await MeetExistingAsync(link, opened, cancel);
             try
             {
                 await (HasExpires && !section.IsDefault ? SetAsync(link, opened, cancel) : WriteAsync(link, opened, cancel));
             }
-            catch (CheckpointException refused) when (_checkpointCreated && refused.Status != AisStatus.Timeout)
+            catch (CheckpointException refused) when (refused.Status != AisStatus.Timeout)
             {
-                await UndoCreationAsync(link, opened, cancel);
+                if (_checkpointCreated)
+                    await UndoCreationAsync(link, opened, cancel);
+                var kind = opened.Attributes.Flags;
+                if (refused.Status == AisStatus.NotExist && kind.IsCollocated() && !kind.IsSynchronous())
+                    throw CliFailure.Refused(refused.Status, refused.Reason, ActiveReplicaAdvice);
                 throw;
             }
 
@@ -146,9 +160,15 @@ public static class PutCommand
 
         private async Task<ICheckpoint> OpenAsync(HostLink link, CancellationToken cancel)
         {
-            if (await link.CallAsync(client => client.TryOpenAsync(name, OpenFlags.Write, cancel), cancel) is { } existing)
-                return existing;
-            RequireFit();
+            try
+            {
+                return await link.VisitAsync(name, OpenFlags.Write, cancel);
+            }
+            catch (CheckpointException missing) when (missing.Status == AisStatus.NotExist)
+            {
+                RequireFit();
+            }
+
             try
             {
                 var created = await link.CallAsync(client => client.OpenExactlyAsync(name, attributes, OpenFlags.Write, cancel), cancel);
@@ -158,7 +178,7 @@ public static class PutCommand
             catch (CheckpointException other) when (other.Status == AisStatus.Exist)
             {
                 // Somebody created it in between, with other attributes: then those stand.
-                return await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Write, cancel: cancel), cancel);
+                return await link.VisitAsync(name, OpenFlags.Write, cancel);
             }
         }
 
@@ -206,7 +226,9 @@ public static class PutCommand
         /// <summary>A lifetime that goes past the end of SaTimeT is one without end.</summary>
         private DateTimeOffset? ExpirationTime()
         {
-            var now = AisTime.Now(invocation.Terminal.Clock);
+            if (_hostClock is null)
+                return null;
+            var now = AisTime.Now(_hostClock);
             return lifetime >= AisTime.End - now ? null : AisTime.ToUtc(now + lifetime);
         }
 

@@ -42,7 +42,7 @@ public static class RaiseCommand
             throw new CliFailure(
                 ExitCode.Usage, $"--max-section-id-size is too high: a section id has at most {SectionId.LengthMaxBytes} bytes");
         await using var link = await invocation.ConnectAsync(cancel);
-        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Write, cancel), cancel);
+        var opened = await link.VisitAsync(name, OpenFlags.Write, cancel);
         await link.CallAsync(_ => opened.RaiseLimitsAsync(wanted, cancel), cancel);
         var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
         await link.CloseAsync(opened, cancel);

@@ -33,7 +33,7 @@ public static class ShowCommand
 
     private static async Task<(IReadOnlyList<SectionDescriptor>?, KeyTypes)> SectionsAsync(HostLink link, CheckpointName name, CancellationToken cancel)
     {
-        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        var opened = await link.VisitAsync(name, OpenFlags.Read, cancel);
         var sections = await link.SectionsAsync(opened, cancel);
         var types = await KeyTypes.ReadAsync(link, opened, cancel);
         await link.CloseAsync(opened, cancel);

@@ -23,7 +23,7 @@ public static class WatchCommand
     {
         invocation.Terminal.Output.Write([]); // One that was closed says so now: the first change may never come.
         await using var link = await invocation.ConnectAsync(cancel);
-        var opened = await link.CallAsync(client => client.OpenAsync(name, OpenFlags.Read, cancel: cancel), cancel);
+        var opened = await link.VisitAsync(name, OpenFlags.Read, cancel);
         var changes = await link.CallAsync(_ => ((SessionCheckpoint)opened).SubscribeAsync(cancel), cancel);
         if (!invocation.Json)
             invocation.Terminal.Error.WriteLine($"watching {name}; Ctrl-C ends it");

@@ -153,6 +153,21 @@ public sealed class HostLink : IAsyncDisposable
         },
         cancel);
 
+    /// <summary>Opens an existing checkpoint. One that an import has kept for its first program stays kept.</summary>
+    /// <inheritdoc cref="CallAsync{T}"/>
+    public async Task<ICheckpoint> VisitAsync(CheckpointName name, OpenFlags access, CancellationToken cancel)
+    {
+        try
+        {
+            return await CallAsync(client => client.OpenAsync(name, access | OwnOpenFlags.KeepsImport, cancel), cancel);
+        }
+        catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
+        {
+            // The protocol of 0.9 keeps no import.
+            return await CallAsync(client => client.OpenAsync(name, access, cancel), cancel);
+        }
+    }
+
     /// <summary>A question that only operators have.</summary>
     /// <inheritdoc cref="CallAsync{T}"/>
     public Task<T> AskAsync<T>(SessionProtocol.Command question, CancellationToken cancel)

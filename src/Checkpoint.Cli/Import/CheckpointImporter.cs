@@ -206,7 +206,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             return await OpenAsync(Access);
         try
         {
-            return await OpenAsync(Access | OwnOpenFlags.Imports);
+            return await OpenAsync(Access | OwnOpenFlags.KeepsImport);
         }
         catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
         {

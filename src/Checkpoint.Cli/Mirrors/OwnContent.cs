@@ -34,7 +34,7 @@ internal sealed class OwnContent(HostLink mirror, HostLink target)
         if (lacksActive || detail.SetAside)
             return 0;
         var link = await target.ForAsync(detail.Name, cancel);
-        var opened = await link.CallAsync(client => client.OpenAsync(detail.Name, OpenFlags.Read, cancel), cancel);
+        var opened = await link.VisitAsync(detail.Name, OpenFlags.Read, cancel);
         var sections = await link.SectionsAsync(opened, cancel);
         await link.CloseAsync(opened, cancel);
         return sections.Select(section => section.LastUpdate).DefaultIfEmpty().Max();

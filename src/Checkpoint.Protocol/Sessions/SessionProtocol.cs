@@ -38,6 +38,9 @@ public static class SessionProtocol
 
         /// <summary>Null unless the relay wants to be a member.</summary>
         public RelayMembership? Member { get; init; }
+
+        /// <summary>Names this run of the relay in the way that a host's run is named.</summary>
+        internal HostId Id => new(Name, (long)Run);
     }
 
     /// <param name="BootTime">Of the relay's machine, in nanoseconds since 1970 UTC.</param>
@@ -88,6 +91,9 @@ public static class SessionProtocol
 
         /// <summary>Relay and host send this to each other in every session. Nobody answers it.</summary>
         public static readonly Heartbeat OfRelay = new(long.MaxValue - 1, true);
+
+        /// <summary>From a relay's control session: the relay stops cleanly. A host of 0.9 only answers it, like any heartbeat.</summary>
+        public static readonly Heartbeat RelayStops = new(long.MaxValue - 2, false);
 
         /// <summary>
         /// R3: the number is the key of abandoned sessions. The answer comes when every host has ended them, and none of their updates can

@@ -24,6 +24,9 @@ public static class ProtocolFor
     /// <summary><see cref="OwnOpenFlags"/>, and the message and the rows that follow from them.</summary>
     internal const int RetentionFlags = 11;
 
+    /// <summary>The flag in the close of a handle that a lost session has kept until a reattachment.</summary>
+    internal const int ReplacedHandles = 11;
+
     /// <summary>The record of the checkpoints that a promotion has moved, and the questions about writes and deletions.</summary>
     internal const int MovedCheckpoints = 11;
 }
