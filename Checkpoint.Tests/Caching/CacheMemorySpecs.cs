@@ -6,6 +6,7 @@ using Checkpoint.Testing;
 using Checkpoint.Tests.Compatibility;
 using Checkpoint.Tests.Processes;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Checkpoint.Tests.Caching;
 
@@ -69,6 +70,32 @@ public sealed class CacheMemorySpecs : IAsyncLifetime
         await using var other = await _client.OpenOrCreateAsync("other");
         for (var number = 0; number < 150; number++)
             await other.SetAsync($"{number}", new byte[PageBytes]);
+    }
+
+    [Fact(DisplayName = "Among many checkpoints, a census measures the known caches each time, and finds a new one at its next listing")]
+    public async Task Many_checkpoints()
+    {
+        await StartAsync();
+        foreach (var numbers in Enumerable.Range(0, 1000).Chunk(64))
+            await Task.WhenAll(numbers.Select(number => _client.OpenOrCreateAsync($"other{number}").AsTask()));
+        await using var own = await _client.OpenOrCreateAsync("own");
+        await using CacheServer first = new(_client, "first"), second = new(_client, "second");
+        var census = new CacheCensus(_client, new CacheLog(NullLogger.Instance));
+        await FillAsync(first, "page", 1, PageBytes);
+        Assert.Equal(["first 1"], await TakeAsync());
+
+        await FillAsync(first, "page", 2, PageBytes);
+        await FillAsync(second, "page", 1, PageBytes);
+
+        Assert.Equal(["first 2"], await TakeAsync());
+        Assert.Equal(["first 2", "second 1"], await TakeAsync());
+
+        async Task<IEnumerable<string>> TakeAsync()
+        {
+            var memory = await census.ReadMemoryAsync();
+            var caches = await census.ListOthersAsync(own, new(own.Name, 0, 0), memory!);
+            return caches.Select(cache => $"{cache.Name} {cache.Entries}");
+        }
     }
 
     [Fact(DisplayName = "A cache of very many entries stays within half of the memory, and keeps the sessions that are read")]

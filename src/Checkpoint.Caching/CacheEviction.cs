@@ -45,7 +45,7 @@ internal sealed class CacheEviction(
             return false;
         List<CacheSize> caches = [await SizeOfAsync(cache).ConfigureAwait(false)];
         if (options.SharesMemory)
-            caches.AddRange(await census.ListOthersAsync(cache, memory).ConfigureAwait(false));
+            caches.AddRange(await census.ListOthersAsync(cache, caches[0], memory).ConfigureAwait(false));
         var total = caches.Sum(size => size.Footprint);
         var missing = Math.Max(memory.MissingFor(footprint), footprint);
 
@@ -70,7 +70,7 @@ internal sealed class CacheEviction(
         var room = memory.CachesMaxBytes - footprint;
         if (room < 0 || memory.UsedBytes <= room)
             return memory.StepBytes; // No eviction helps an entry that is larger than the half, so the hosts decide on it.
-        List<CacheSize> caches = [size, .. await census.ListOthersAsync(cache, memory).ConfigureAwait(false)];
+        List<CacheSize> caches = [size, .. await census.ListOthersAsync(cache, size, memory).ConfigureAwait(false)];
         var excess = Math.Min(caches.Sum(one => one.Footprint), memory.UsedBytes) - room;
         if (excess > 0)
             await EvictLargestAsync(cache, caches, excess + memory.StepBytes, "the caches' half of memory-max").ConfigureAwait(false);
