@@ -7,7 +7,7 @@ namespace Checkpoint.Host.Http;
 
 /// <summary>The <c>http</c> block; checkpoint.reference.conf says why its default.</summary>
 /// <param name="Endpoint">Null: there is none.</param>
-public sealed record HttpOptions(IPEndPoint? Endpoint, HttpReaders Readers)
+public sealed record HttpOptions(IPEndPoint? Endpoint, IReadOnlyList<IPNetwork> Readers)
 {
     private const string Key = "http.endpoint";
     private const string ReadersKey = "http.readers";
@@ -28,7 +28,7 @@ public sealed record HttpOptions(IPEndPoint? Endpoint, HttpReaders Readers)
         return null;
     }
 
-    private static HttpReaders ReadersOf(OptionsReader reader)
+    private static List<IPNetwork> ReadersOf(OptionsReader reader)
     {
         List<IPNetwork> networks = [];
         foreach (var text in reader.Texts(ReadersKey, ReadersMax))
@@ -39,7 +39,7 @@ public sealed record HttpOptions(IPEndPoint? Endpoint, HttpReaders Readers)
                 reader.Fault(ReadersKey, $"has {text}, must have IP addresses or networks, as 192.0.2.7, 192.0.2.0/24 or 2001:db8::/32");
         }
 
-        return new(networks);
+        return networks;
     }
 
     private static IPNetwork? ParseNetwork(string text)

@@ -32,9 +32,9 @@ public sealed class HttpEndpoint : IDisposable
     /// <param name="answer">Called on the connections' threads; may wait for as long as a request may take.</param>
     /// <exception cref="SocketException">The address is not this machine's, or its port is in use.</exception>
     /// <exception cref="OutOfMemoryException">No thread is left.</exception>
-    public HttpEndpoint(IPEndPoint at, HttpReaders readers, Func<HttpRequest, HttpAnswer> answer, TimeProvider clock)
+    public HttpEndpoint(IPEndPoint at, IReadOnlyList<IPNetwork> readers, Func<HttpRequest, HttpAnswer> answer, TimeProvider clock)
     {
-        (_readers, _answer, _clock) = (readers, answer, clock);
+        (_readers, _answer, _clock) = (new HttpReaders(readers), answer, clock);
         _listener = new Socket(at.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {

@@ -41,7 +41,8 @@ internal static class MirrorLife
         using var socket = HostClientProcess.Open(
             $"gateway.socket {common.Gateway.SocketPath}", () => new MirrorSocket(common, () => new(common.Name, machine, follower, hosts), log, clock));
         using var http = common.Http.Endpoint is { } endpoint
-            ? HostClientProcess.Open($"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, common.Http.Readers, pages.Answer, clock))
+            ? HostClientProcess.Open(
+                $"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, common.Http.Readers, pages.Answer, clock))
             : null;
         if (http is not null)
             log.Info("metrics and probes are at http://{0}", http.Address);

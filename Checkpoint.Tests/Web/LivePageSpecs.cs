@@ -52,7 +52,7 @@ public sealed class LivePageSpecs
         page.PageError += (_, fault) => faults.Add(fault);
 
         IPEndPoint address;
-        using (var endpoint = new HttpEndpoint(new IPEndPoint(IPAddress.Loopback, 0), new([]), Answer, TimeProvider.System))
+        using (var endpoint = new HttpEndpoint(new IPEndPoint(IPAddress.Loopback, 0), [], Answer, TimeProvider.System))
         {
             address = endpoint.Address;
             await page.GotoAsync($"http://{address}/");
@@ -83,7 +83,7 @@ public sealed class LivePageSpecs
 
         await page.Locator("#word", new() { HasText = "No answer" }).WaitForAsync();
         reason = "";
-        using var again = new HttpEndpoint(address, new([]), Answer, TimeProvider.System);
+        using var again = new HttpEndpoint(address, [], Answer, TimeProvider.System);
         await page.Locator("#word", new() { HasText = "Degraded" }).WaitForAsync();
         await page.Locator("#events", new() { HasText = "It answers again, after " }).WaitForAsync();
         Assert.Empty(faults);

@@ -11,7 +11,7 @@ public sealed class HttpEndpointTests : IDisposable
 {
     private readonly HttpEndpoint _endpoint = new(
         new IPEndPoint(IPAddress.Loopback, 0),
-        new([]),
+        [],
         request => request.Path == "/fails" ? throw new InvalidOperationException("no such page") : new HttpAnswer(200, $"{request.Method} {request.Path}\n"),
         TimeProvider.System);
 
@@ -47,7 +47,7 @@ public sealed class HttpEndpointTests : IDisposable
         var (now, most) = (0, 0);
         using var slow = new HttpEndpoint(
             new IPEndPoint(IPAddress.Loopback, 0),
-            new([]),
+            [],
             _ =>
             {
                 var count = Interlocked.Increment(ref now);

@@ -47,7 +47,8 @@ public sealed class HttpReadersTests
     [InlineData("2001:db8::7", "2001:db8::7", true)]
     [InlineData("2001:db8::7", "2001:db8::8", false)]
     [InlineData("2001:db8::/32", "2001:db8::8", true)]
-    public void Ipv6(string reader, string peer, bool isReader) => Assert.Equal(isReader, Read(reader).Contains(IPAddress.Parse(peer)));
+    public void Ipv6(string reader, string peer, bool isReader) =>
+        Assert.Equal(isReader, new HttpReaders(Read(reader)).Contains(IPAddress.Parse(peer)));
 
     [Theory(DisplayName = "A reader that is no address or network is refused")]
     [InlineData("prometheus.example")]
@@ -64,7 +65,7 @@ public sealed class HttpReadersTests
         Assert.StartsWith($"checkpoint.http.readers has {reader}, must", Assert.Single(faults), StringComparison.Ordinal);
     }
 
-    private static HttpReaders Read(string reader)
+    private static IReadOnlyList<IPNetwork> Read(string reader)
     {
         var text = reader.Length == 0 ? "checkpoint.http.endpoint = 0" : $"checkpoint.http.readers = [\"{reader}\"]";
         return OptionsReader.Read(ConfigurationFactory.ParseString(text), HttpOptions.Read).Readers;
