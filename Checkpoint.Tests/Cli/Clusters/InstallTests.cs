@@ -270,6 +270,26 @@ public sealed class InstallTests : IAsyncLifetime, IDisposable
         await RefusesAsync("do not work with a.example");
     }
 
+    [Fact(DisplayName = "The removal of the old authority restarts the host to close its connections, also after an interruption")]
+    public async Task Old_authority()
+    {
+        await InstallAsync();
+        foreach (var step in new[] { 1, 2 })
+        {
+            await _folder.RunAsync($"renew --authority-step {step}");
+            await InstallAsync();
+        }
+
+        await _folder.RunAsync("renew --authority-step 3");
+        _machine.FailingArgument = "stop";
+        await Assert.ThrowsAsync<CliFailure>(() => InstallAsync());
+        _machine.FailingArgument = null;
+
+        await InstallAsync();
+
+        Assert.Equal(["stop etcd", "start etcd", "stop checkpointd", "start checkpointd"], _machine.Changes);
+    }
+
     [Fact(DisplayName = "A renewal does not start a host whose unit the operator has disabled")]
     public async Task Disabled_unit()
     {

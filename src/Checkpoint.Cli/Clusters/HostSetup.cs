@@ -109,6 +109,10 @@ internal sealed class HostSetup(InstallPlan plan, string tool, bool allowsMissin
         _replacesSettings |= name == ClusterFiles.Settings && present != text;
         if (name is ClusterFiles.Generated or ClusterFiles.Settings)
             _needsRestart |= plan.Changes(name) || present != text;
+
+        // A reload would keep the open connections of the certificates that the last step of a replacement locks out.
+        if (name == ClusterFiles.Authority && plan.Bundle.Cluster.TrustedAuthorities().Count() == 1)
+            _needsRestart |= plan.Changes(name);
     }
 
     private async Task RequireSameSharedSettingsAsync()
@@ -131,14 +135,14 @@ internal sealed class HostSetup(InstallPlan plan, string tool, bool allowsMissin
     /// <summary>A bundle is the remedy for the ignored alarms, and a restart of the host leaves etcd running.</summary>
     private async Task RequireWholeClusterAsync()
     {
-        string[] ignored = [Alarm.UsersDiffer, Alarm.JournalDegraded];
+        string[] ignored = [Alarm.UsersDiffer, Alarm.JournalDegraded, Alarm.CertificateExpiring];
         string[] expected = allowsMissing ? ["--expect", "2", "--ignore", "missing"] : ["--expect", $"{ClusterPlan.MachinesMin}"];
         var status = await plan.Local.RunAsync(
             [tool, "status", .. expected, .. ignored.Select(kind => $"--ignore={kind}"), "--socket", "/run/checkpoint/checkpoint.sock"]);
         if (status.ExitCode != 0)
             throw new CliFailure(
                 ExitCode.HostsMissing,
-                "the new settings need a restart of this host, and the cluster cannot spare it now; nothing was changed",
+                "the bundle needs a restart of this host, and the cluster cannot spare it now; nothing was changed",
                 $"'checkpoint status {string.Join(' ', expected)}' says why"
                 + (allowsMissing ? "" : ". If a missing host needs these settings to return, add --allow-missing: one host may then serve alone"));
     }
