@@ -36,7 +36,7 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
                 return new NodeMirrors(cluster, AisTime.Now(Node.Clock), CountNotMirrored(status), status.Mirrors);
             case PreparePromotion prepare:
                 _chosen = prepare.Names;
-                await PreparePromotionAsync(prepare.AllowsOpen).ConfigureAwait(false);
+                await PreparePromotionAsync().ConfigureAwait(false);
                 return await DescribeWritesAsync().ConfigureAwait(false);
             case GetWrites:
                 return new CheckpointWrites(status.Incarnations.LastOrDefault(held => !held.Unlinked)?.Writes ?? WriteHistory.Unknown);
@@ -68,12 +68,12 @@ internal sealed class MirrorCommands(SessionSetup setup, AgentStatus status, lon
 
     private List<IncarnationStatus> Mirrored(AgentStatus all) => [.. Chosen(all).Where(held => held.Level != SaveLevel.Memory)];
 
-    private async Task PreparePromotionAsync(bool allowsOpen)
+    private async Task PreparePromotionAsync()
     {
         if (!status.Serving)
             throw new CheckpointException(AisStatus.TryAgain, $"{Node.NodeName} does not serve");
         var mirrored = Mirrored(status);
-        var open = allowsOpen ? [] : await OpenOnesAsync(mirrored).ConfigureAwait(false);
+        var open = await OpenOnesAsync(mirrored).ConfigureAwait(false);
         var began = Node.Clock.GetTimestamp();
         while (open.Count > 0 && Node.Clock.GetElapsedTime(began) < CloseTime)
         {

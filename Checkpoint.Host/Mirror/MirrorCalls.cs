@@ -57,7 +57,7 @@ internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFoll
         ReadStale read => Read(read),
         PreparePromotion => Prepare(request),
         GetPreparation => follower.Preparation ?? throw new CheckpointException(AisStatus.NotExist, "the mirror knows of no last round"),
-        RecordMove record => AtFirstSite(session => _moves.Record(session, record.Move, roundTime: AisTime.End)),
+        RecordMove record => AtFirstSite(session => _moves.Record(session, record.Move, roundTime: null)),
         UndoMove => follower.Report.IsPromoted ? follower.Status : AtFirstSite(_moves.Undo),
         BeginPromotion begin => Promote(Promotion.Begun, begin),
         GetImporters => new KnownImporters(follower.Importers),

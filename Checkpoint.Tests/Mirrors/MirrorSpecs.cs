@@ -4,6 +4,7 @@ using Checkpoint.Cli;
 using Checkpoint.Client;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Redis;
 using static Checkpoint.Tests.Mirrors.TwoSites;
 
@@ -46,26 +47,59 @@ public sealed class MirrorSpecs : IAsyncLifetime
         locks.Add(await CountAsync(Second, expected: 2));
         Assert.Contains("promoted already", (await PromoteAsync(First, Second, "--replace")).Error);
         await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("alarm mirror mirror1: promoted, so another"));
-        await First.RunAsync("put", "late", "one", "old site");
         await Second.RunAsync("put", "late", "one", "new site");
 
         _sites.Mirror.Kill();
         Second.Hosts.StartMirror();
         await CaughtUpAsync(Second);
-        Assert.Contains("content of its own in late,", (await PromoteAsync(Second, First, "--replace")).Error);
-        Assert.Equal("old site", await First.RunAsync("get", "late", "one"));
-        await First.RunAsync("unlink", "late");
         Assert.Contains("add --replace", (await PromoteAsync(Second, First)).Error);
         Assert.Contains("nothing is lost", (await PromoteAsync(Second, First, "--replace")).Out);
         leaders.Add(await LeadAsync(First));
         locks.Add(await CountAsync(First, expected: 3));
         Assert.DoesNotContain("finished", await First.RunAsync("list"));
         await First.RunAsync("put", "finished", "job", "new");
+        await First.RunAsync("put", "unused", "job", "new");
         Assert.Contains("alarm mirror mirror1: promoted, so it no longer follows", await First.RunAsync("status"));
         await First.RunAsync("drain", "mirror1");
 
         Assert.DoesNotContain("mirror mirror1:", await First.RunAsync("status"));
         Assert.All([leaders, locks], numbers => Assert.Equal(numbers.Distinct().Order(), numbers));
+    }
+
+    [Fact(DisplayName = "M7: the way back neither replaces nor deletes what the old site has created before it knew of a forced promotion")]
+    public async Task Back_after_a_cut()
+    {
+        await First.RunAsync("put", "orders", "one", "saved");
+        await _sites.LoseFirstSiteAsync();
+        _sites.Mirror.Kill();
+        await First.StartAsync(0, Store);
+        await First.RunAsync("put", "late", "one", "old site");
+        await First.RunAsync("put", "only", "one", "old site");
+        await Second.RunAsync("put", "late", "one", "new site");
+        First.Hosts.StartMirror();
+        Second.Hosts.StartMirror();
+        await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("alarm mirror mirror1: promoted, so another"));
+        await CaughtUpAsync(Second);
+
+        Assert.Contains("content of its own in late,", (await PromoteAsync(Second, First, "--replace")).Error);
+        await First.RunAsync("unlink", "late");
+        Assert.Contains("nothing is lost", (await PromoteAsync(Second, First, "--replace")).Out);
+
+        Assert.Equal("old site", await First.RunAsync("get", "only", "one"));
+    }
+
+    [Fact(DisplayName = "M6: a promotion brings no name to a site that has moved it to a third cluster")]
+    public async Task Third_site()
+    {
+        await First.RunAsync("put", "orders", "one", "stale");
+        Second.Hosts.StartMirror();
+        await CaughtUpAsync(Second);
+        await using var mirror = await LinkAsync(Second.Hosts.MirrorSocket);
+        await mirror.AskAsync<MirrorProtocol.MirrorStatus>(new MirrorProtocol.RecordMove(new(Guid.NewGuid(), null)), default);
+        await CaughtUpAsync(First);
+
+        Assert.Contains("has moved orders to another cluster", (await PromoteAsync(First, Second)).Error);
+        await First.RunAsync("put", "orders", "one", "still here");
     }
 
     [Fact(DisplayName = "A mirror starts and answers without its cluster, and a repeated promotion replaces only its own writes")]
@@ -122,6 +156,8 @@ public sealed class MirrorSpecs : IAsyncLifetime
     {
         await First.RunAsync("put", "orders", "one", "before");
         await CaughtUpAsync(First);
+        var backup = Path.Combine(First.Hosts.Directory, "backup.export");
+        Assert.Equal(ExitCode.Ok, (await AtMirrorAsync(First, "export", backup)).ExitCode);
         _sites.FirstHost.Kill();
         Directory.Delete(Path.Combine(First.Hosts.DataDirectory(0), "store"), recursive: true);
         var starting = First.StartAsync(0, Store);
@@ -136,7 +172,9 @@ public sealed class MirrorSpecs : IAsyncLifetime
         Assert.Equal(ExitCode.NotServing, (await AtMirrorAsync(First, "status")).ExitCode);
         await UntilAsync("the alarm", async () => (await First.RunAsync("status")).Contains("alarm mirror mirror1: it keeps an export"));
         Assert.Contains((string)kept[0]!, await First.RunAsync("status"));
+        await AssertExportsShowLossAsync(backup, (string)kept[0]!);
         File.Move((string)kept[0]!, Path.Combine(First.Hosts.Directory, "safe.export"));
+        Assert.Equal(ExitCode.Ok, (await AtMirrorAsync(First, "export", $"{backup}.3")).ExitCode);
         Assert.Equal(ExitCode.Ok, (await AtMirrorAsync(First, "status")).ExitCode);
 
         empty.Kill();
@@ -164,6 +202,29 @@ public sealed class MirrorSpecs : IAsyncLifetime
     {
         await using var client = await ConnectAsync(socket);
         return await client.Calls.CallAsync<T>(command, default);
+    }
+
+    /// <summary>A timer reads the mirror through its socket, or from a copy of its folder.</summary>
+    private async Task AssertExportsShowLossAsync(string backup, string kept)
+    {
+        var copy = Directory.CreateDirectory(Path.Combine(First.Hosts.Directory, "copy")).FullName;
+        _sites.Mirror.Kill();
+        foreach (var file in Directory.GetFiles(Path.GetDirectoryName(kept)!))
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        First.Hosts.StartMirror();
+        await CaughtUpAsync(First);
+        var program = HostUnderTest.Program(Path.Combine(First.Hosts.Directory, "checkpointd"));
+
+        CliRun[] runs =
+        [
+            await AtMirrorAsync(First, "export", $"{backup}.1"),
+            await CliRun.OfAsync("export", $"{backup}.2", "--store", copy, "--host-program", program),
+        ];
+
+        Assert.All(runs, run => Assert.Equal(ExitCode.Refused, run.ExitCode));
+        Assert.All(runs, run => Assert.Contains(Path.GetFileName(kept), run.Error));
+        Assert.True(File.Exists($"{backup}.1") && File.Exists($"{backup}.2"));
+        Assert.Contains("has what the new export lacks: orders", (await AtMirrorAsync(First, "export", backup, "--replace")).Error);
     }
 
     private async Task<WriteHistory> WritesAsync(string name) =>

@@ -1,6 +1,4 @@
 using Checkpoint.Cli;
-using Checkpoint.Cli.Connection;
-using Checkpoint.Cli.Hosts;
 using Checkpoint.Cli.Mirrors;
 using Checkpoint.Protocol;
 using Checkpoint.Tests.Cli;
@@ -46,14 +44,12 @@ public sealed class MovedSpecs : IAsyncLifetime
         var counter = await RunCounterAsync(stopsItself: false);
         Assert.Equal((int)AisStatus.Access, counter.ExitCode);
         Assert.Contains(Cause, counter.Error);
-        await First.RunAsync("put", "other", "1", "not moved");
         var file = Path.Combine(First.Hosts.Directory, "old.export");
         await First.RunAsync("export", file);
         var import = await CliRun.OfAsync("import", file, "--replace", "--socket", First.Hosts.SocketPath(0), "--timeout", "60s");
         Assert.Equal("free", await First.RunAsync("get", "seats", "1"));
         Assert.Equal(ExitCode.Of(AisStatus.Access), import.ExitCode);
         Assert.Matches("moved to another site: .*seats.*; nothing was changed", import.Error);
-        await First.RunAsync("import", file, "other", "--replace");
         await First.RunAsync("unlink", "spare");
 
         _sites.Mirror.Kill();
@@ -66,7 +62,7 @@ public sealed class MovedSpecs : IAsyncLifetime
         await AssertRefusedAsync();
 
         earlier.Kill();
-        Assert.Contains("take writes to its 4 moved checkpoints again", await First.RunAsync("mirror", "forget", "mirror1"));
+        Assert.Contains("take writes to its moved checkpoints again", await First.RunAsync("mirror", "forget", "mirror1"));
         await First.RunAsync("put", "seats", "1", "sold");
         Assert.DoesNotContain("mirror mirror1:", await First.RunAsync("status"));
     }
@@ -81,7 +77,7 @@ public sealed class MovedSpecs : IAsyncLifetime
         await brief.SetAsync("1", "held"u8.ToArray());
         await CaughtUpAsync(First);
         _sites.FirstHost.Kill();
-        var promotion = await PromoteAsync(First, Second, "seats", "brief", "--force", "--yes", "--retention", "0s");
+        var promotion = await PromoteAsync(First, Second, "seats*", "brief", "--force", "--yes", "--retention", "0s");
         Assert.True(promotion.ExitCode == ExitCode.Ok, promotion.Error);
         _sites.Mirror.Kill();
         await First.StartAsync(0, Store);
@@ -91,6 +87,11 @@ public sealed class MovedSpecs : IAsyncLifetime
 
         Assert.Contains(Cause, (await PutAsync()).Error);
         await First.RunAsync("put", "staying", "1", "sold");
+        await First.RunAsync("put", "new", "1", "not selected");
+        Assert.Contains(Cause, (await PutAsync("seats-new")).Error);
+        var file = Path.Combine(First.Hosts.Directory, "old.export");
+        await First.RunAsync("export", file);
+        await First.RunAsync("import", file, "staying", "--replace");
         Assert.Equal("held", await Second.RunAsync("get", "brief", "1"));
     }
 
@@ -98,11 +99,8 @@ public sealed class MovedSpecs : IAsyncLifetime
     public async Task Abandoned()
     {
         await First.RunAsync("put", "seats", "1", "free");
-        var clock = TimeProvider.System;
-        var budget = new TimeBudget(MirrorPromotion.CallLimit, clock);
-        SocketCandidate socket = new(First.Hosts.MirrorSocket, "--data");
-        await using var mirror = await HostLink.ConnectAsync([socket], new HostStart(_ => null), budget, clock, default);
-        var source = new PromotionSource(mirror, new(Guid.NewGuid(), null), clock, _ => { });
+        await using var mirror = await LinkAsync(First.Hosts.MirrorSocket);
+        var source = new PromotionSource(mirror, new(Guid.NewGuid(), null), TimeProvider.System, _ => { });
 
         await source.StopWritesAsync(await mirror.AskAsync<MirrorProtocol.MirrorStatus>(new MirrorProtocol.GetMirrors(), default), default);
         Assert.Contains(Cause, (await PutAsync()).Error);
@@ -111,8 +109,8 @@ public sealed class MovedSpecs : IAsyncLifetime
         Assert.Equal(ExitCode.Ok, (await PutAsync()).ExitCode);
     }
 
-    private Task<CliRun> PutAsync() =>
-        CliRun.OfAsync("put", "seats", "1", "sold", "--socket", First.Hosts.SocketPath(0), "--timeout", "60s");
+    private Task<CliRun> PutAsync(string name = "seats") =>
+        CliRun.OfAsync("put", name, "1", "sold", "--socket", First.Hosts.SocketPath(0), "--timeout", "60s");
 
     private async Task AssertRefusedAsync()
     {
@@ -128,9 +126,12 @@ public sealed class MovedSpecs : IAsyncLifetime
         Assert.Contains(Cause, refusal.Message);
 
         using var redis = await First.ConnectAsync();
-        var replies = await redis.PipelineAsync(["SET", "seat", "sold"], ["GET", "seat"]);
+        var replies = await redis.PipelineAsync(["SET", "seat", "sold"], ["GET", "seat"], ["SELECT", "1"], ["SET", "new", "1"]);
         Assert.Contains($"READONLY {Cause}", $"{replies[0]}");
         Assert.Equal("free", replies[1].Text);
+        Assert.Contains($"READONLY {Cause}", $"{replies[3]}");
+        Assert.Contains(Cause, (await PutAsync("unused")).Error);
+        Assert.DoesNotContain("unused", await First.RunAsync("list"));
     }
 
     /// <summary>The program writes until a call fails, and exits with its code.</summary>

@@ -78,24 +78,54 @@ public sealed class PromotionRuleTests
     [Fact(DisplayName = "M6: the news of a promotion moves a name, unless that was released after the promoted copy was taken")]
     public void Late_news()
     {
-        Assert.True(MoveRecord.TakesMove(null, roundTime: 100));
-        Assert.True(MoveRecord.TakesMove(new MoveRecord.Released(At: 50), roundTime: 100));
-        Assert.False(MoveRecord.TakesMove(new MoveRecord.Released(At: 150), roundTime: 100));
-        Assert.False(MoveRecord.TakesMove(new MoveRecord.Moved("other", Guid.Empty), roundTime: 100));
+        var news = Move("*", at: 100);
+
+        Assert.True(news.Replaces(null));
+        Assert.True(news.Replaces(Release("*", at: 50)));
+        Assert.False(news.Replaces(Release("*", at: 150)));
+        Assert.False(news.Replaces(Move("*", at: 90).Forgotten(now: 150)));
+        Assert.Equal("b", MovedOf(news, Release("a*", at: 150), Release("b*", at: 50)));
+    }
+
+    [Fact(DisplayName = "M6: a promotion back ends no move to a third site, and forgetting a mirror ends no later move")]
+    public void Other_moves()
+    {
+        Assert.Equal("a", MovedOf(Move("a*", at: 100) with { Peer = Guid.Empty }, Move("*", at: 110), Release("**", at: 150)));
+        Assert.Equal("a", MovedOf(Move("*", at: 100).Forgotten(now: 150), Move("a*", at: 110)));
+    }
+
+    [Fact(DisplayName = "M6: a mirror counts as promoted until all that it has selected is released, also if the clock is set back")]
+    public void Whole_release()
+    {
+        var moves = new MoveList([Move("a*", at: 100)]);
+
+        Assert.Equal("far", new MoveList([.. moves.Records, Release("a?", at: 150), Release("a", at: 150)]).Mirror);
+        Assert.Null(new MoveList([.. moves.Records, Release("*", moves.NextTime(now: 50))]).Mirror);
     }
 
     [Fact(DisplayName = "The records of a move and of a release have these bytes, and other content is no record")]
     public void Bytes()
     {
-        const string Moved = "0103000000666172ffffffffffffffffffffffffffffffff";
-        const string Released = "000500000000000000";
+        const string Moved = "010300000066617205000000000000000000000000000000";
+        const string Released = "0005000000000000000600000000000000";
+        var move = Move("*", at: 5);
 
-        Assert.Equal(Moved, Convert.ToHexStringLower(new MoveRecord.Moved("far", Guid.AllBitsSet).ToSection()));
-        Assert.Equal(Released, Convert.ToHexStringLower(new MoveRecord.Released(5).ToSection()));
-        Assert.Equal(new MoveRecord.Moved("far", Guid.AllBitsSet), MoveRecord.Read(Convert.FromHexString(Moved)));
-        Assert.Equal(new MoveRecord.Released(5), MoveRecord.Read(Convert.FromHexString(Released)));
-        Assert.Null(MoveRecord.Read("hello"u8.ToArray()));
+        Assert.Equal("ffffffffffffffffffffffffffffffff2a", Convert.ToHexStringLower(move.Section.Bytes.Span));
+        Assert.Equal(Moved, Convert.ToHexStringLower(move.ToSection()));
+        Assert.Equal(Released, Convert.ToHexStringLower(move.Forgotten(now: 6).ToSection()));
+        Assert.Equal(move, MoveRecord.Read(move.Section, Convert.FromHexString(Moved)));
+        Assert.Equal(move.Forgotten(now: 6), MoveRecord.Read(move.Section, Convert.FromHexString(Released)));
+        Assert.Null(MoveRecord.Read(move.Section, "hello"u8.ToArray()));
+        Assert.Null(MoveRecord.Read(new("short"), move.ToSection()));
     }
+
+    private static MoveRecord Move(string names, long at) => new(Guid.AllBitsSet, new(names), "far", at);
+
+    private static MoveRecord Release(string names, long at) => new(Guid.AllBitsSet, new(names), null, at);
+
+    /// <returns>Which of the names a and b have moved.</returns>
+    private static string MovedOf(params MoveRecord[] records) =>
+        string.Concat("ab".Where(name => new MoveList(records).Of(new($"{name}")).Any()));
 
     private static WriteHistory RestoredAt(long time) => new(KnownSince: time, 0, default);
 }

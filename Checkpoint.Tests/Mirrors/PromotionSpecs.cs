@@ -1,4 +1,5 @@
 using Checkpoint.Cli;
+using Checkpoint.Cli.Mirrors;
 using Checkpoint.Client;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Redis;
@@ -20,17 +21,18 @@ public sealed class PromotionSpecs : IAsyncLifetime
 
     public Task DisposeAsync() => _sites.DisposeAsync().AsTask();
 
-    [Fact(DisplayName = "A planned promotion fails if a program has written a new checkpoint at the first site after the last round")]
+    [Fact(DisplayName = "M6: after the last round of a planned promotion, the first site takes no write to a new checkpoint")]
     public async Task Late_write()
     {
         await First.RunAsync("put", "orders", "one", "early");
-        using var error = new LineHook("importing", () => First.RunAsync("put", "invoices", "two", "late"));
+        CliRun? late = null;
+        string[] put = ["put", "invoices", "two", "late", "--socket", First.Hosts.SocketPath(0), "--timeout", "60s"];
+        using var error = new LineHook("importing", async () => late = await CliRun.OfAsync(put));
 
         var run = await CliRun.OfAsync(Promotion(First, Second), "", default, error: error);
 
-        Assert.Contains("any writes after", run.Out);
-        Assert.Contains("programs have used the first site during the promotion", run.Error);
-        Assert.Equal(ExitCode.Refused, run.ExitCode);
+        Assert.Contains("moved to another site", late!.Error);
+        Assert.Contains("nothing is lost", run.Out);
         Assert.Equal("early", await Second.RunAsync("get", "orders", "one"));
     }
 
@@ -48,6 +50,7 @@ public sealed class PromotionSpecs : IAsyncLifetime
         Assert.Contains("no mirrored write is lost", run.Out);
         Assert.Contains("1 checkpoints have the level memory, and stay at the first site", run.Error);
         Assert.Equal(ExitCode.Ok, run.ExitCode);
+        await First.RunAsync("put", "volatile", "one", "not moved");
     }
 
     [Fact(DisplayName = "A promotion that cannot keep its backup leaves the mirror following, and an interrupted one keeps its earlier backup")]
@@ -107,6 +110,8 @@ public sealed class PromotionSpecs : IAsyncLifetime
     {
         await First.RunAsync("put", "orders", "one", "early");
         await InterruptAsync();
+        await using (var link = await LinkAsync(First.Hosts.SocketPath(0)))
+            await SiteMoves.ReleaseAsync(link, (await SiteMoves.ReadAsync(link, default)).Records[0].Peer, [new("invoices")], default);
         await First.RunAsync("put", "invoices", "two", "late");
 
         var run = await PromoteAsync(First, Second);

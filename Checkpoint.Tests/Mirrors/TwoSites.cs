@@ -1,5 +1,9 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using Checkpoint.Cli;
+using Checkpoint.Cli.Connection;
+using Checkpoint.Cli.Hosts;
+using Checkpoint.Cli.Mirrors;
 using Checkpoint.Client;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Processes;
@@ -34,6 +38,13 @@ internal sealed class TwoSites : IAsyncDisposable
 
     public static async Task<CheckpointClient> ConnectAsync(string socket) =>
         await CheckpointClient.ConnectAsync(new CheckpointClientOptions { Transport = ClientTransport.Socket, SocketPath = socket });
+
+    public static Task<HostLink> LinkAsync(string socket)
+    {
+        var budget = new TimeBudget(MirrorPromotion.CallLimit, TimeProvider.System);
+        var start = new HostStart(_ => null);
+        return HostLink.ConnectAsync([new SocketCandidate(socket, "--socket")], start, budget, TimeProvider.System, default);
+    }
 
     public static Task UntilAsync(string what, Func<Task<bool>> isSo) => Wait.ForAsync(what, isSo, HostUnderTest.Patience, default);
 

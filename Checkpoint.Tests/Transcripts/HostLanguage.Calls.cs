@@ -24,10 +24,8 @@ internal sealed partial class HostLanguage
             ["delete", var name, "at", var host] => (host, Control(name, new ControlBody.Delete())),
             ["unlink", var name, "at", var host] => (host, Control(name, new ControlBody.MarkUnlinked())),
             ["deletions", "at", var host] => (host, new ListDeleted(++_number, [.. _checkpoints.Values])),
-            ["promote", var name, "in", var records, "at", var host] =>
-                (host, Recording($"{records}/{name}", host, new MoveRecord.Moved("far", Guid.Empty))),
-            ["release", var name, "in", var records, "at", var host] =>
-                (host, Recording($"{records}/{name}", host, new MoveRecord.Released(_hosts.Wall))),
+            ["promote", var names, "in", var records, "at", var host] => (host, Recording(records, names, host, "far")),
+            ["release", var names, "in", var records, "at", var host] => (host, Recording(records, names, host, mirror: null)),
             ["mirrored", "at", var host] => (host, new ListMirrored(++_number, WantsAll: false)),
             ["move", var name, "to", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(host).Id))),
             ["move", var name, "to", var to, "at", var host] => (host, Control(name, new ControlBody.SetActive(_hosts.Running(to).Id))),
@@ -107,8 +105,11 @@ internal sealed partial class HostLanguage
         return Control(name, new ControlBody.Create(IncarnationState.Of(id, fullName, attributes, _hosts.Running(host).Id, _hosts.Wall)));
     }
 
-    private ICommand Recording(string section, string host, MoveRecord record) =>
-        Change(section, host, id => new ContentOp.Set(id, record.ToSection(), AisTime.End));
+    private ICommand Recording(string records, string names, string host, string? mirror)
+    {
+        var record = new MoveRecord(Guid.Empty, new(names), mirror, _hosts.Wall);
+        return Change($"{records}/s", host, _ => new ContentOp.Set(record.Section, record.ToSection(), AisTime.End));
+    }
 
     private Control Control(string name, ControlBody body) => new(++_number, Find(name), body, Deadline);
 

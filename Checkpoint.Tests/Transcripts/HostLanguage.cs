@@ -52,7 +52,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   memory a short               nothing may grow there
 ///   mirrored at a                what a sender is told: the checkpoints that have changed since it last asked
 ///   create m at a moves          the one with the records of moves; "create r at a reports" is the one with the mirrors' reports
-///   promote x in m at a          records x as moved to another site         release x in m at a
+///   promote x in m at a          records the pattern x as moved             release x in m at a
 ///   unlink x at a                deletions at a: those that a tells a mirror         writes x at a: what a knows of them
 ///   protocol 9                   the oldest of the next hosts      start d old              it speaks no newer one
 ///   upgrade at a                 protocols: that of each host      readiness at a           how it judges the hosts of its view

@@ -193,7 +193,7 @@ public sealed class DiskSchedule : ISchedule
             _ => new ContentOp.Set(section, data, AisTime.End),
         };
         var isSynchronous = checkpoint.State.Attributes.Flags.IsSynchronous();
-        var answered = _moves.OnWrite(checkpoint.State.Name)
+        var answered = _moves.OnWrite(checkpoint)
             + Answered(checkpoint, () => isSynchronous ? checkpoint.SequenceOf[number] : 0);
         Ask(host, new Change(number, checkpoint.State.Incarnation, new(_random.Guid()), number, op, deadline), reply =>
         {

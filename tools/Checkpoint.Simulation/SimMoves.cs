@@ -6,15 +6,16 @@ using static Checkpoint.Simulation.SimProfile;
 namespace Checkpoint.Simulation;
 
 /// <summary>
-/// Records names as moved and releases them, as promotions do, while clients write and hosts fail. It checks M6: a write that lies wholly
-/// between the answer to a move and the next release is never taken, and none is refused outside a move.
+/// Records patterns as moved and releases them, as promotions do, while clients create and write and hosts fail. It checks M6: a write
+/// that lies wholly between the answer to a move and the next release is never taken, and none is refused outside a move.
 /// </summary>
 internal sealed class SimMoves(SimWorld world, DiskChecker checker)
 {
     private const long CallLimit = 400 * Millisecond;
 
-    private readonly Dictionary<CheckpointName, Phase> _phases = [];
-    private readonly Phase _neverMoved = new(IsMoved: false);
+    /// <summary>By a name, or by the beginning of names and a star.</summary>
+    private readonly Dictionary<string, Phase> _phases = [];
+    private readonly Phase _neverMoved = new(IsMoved: false, At: 0);
     private IncarnationState? _records;
 
     /// <summary>The writes whose refusal was demanded.</summary>
@@ -36,12 +37,13 @@ internal sealed class SimMoves(SimWorld world, DiskChecker checker)
 
     /// <summary>Call it when a write begins.</summary>
     /// <returns>What checks its answer.</returns>
-    public Action<IReply> OnWrite(CheckpointName name)
+    public Action<IReply> OnWrite(DiskCheckpoint checkpoint)
     {
-        var phase = PhaseOf(name);
+        var name = checkpoint.State.Name;
+        var phase = PhaseOf(checkpoint);
         return reply =>
         {
-            if (!ReferenceEquals(phase, PhaseOf(name)))
+            if (!ReferenceEquals(phase, PhaseOf(checkpoint)))
                 return;
             if (phase.IsMoved == true && reply.Status == AisStatus.Ok)
                 world.Checker.Fail("M6", $"{name} has moved, and takes a write");
@@ -52,7 +54,16 @@ internal sealed class SimMoves(SimWorld world, DiskChecker checker)
         };
     }
 
-    private Phase PhaseOf(CheckpointName name) => _phases.GetValueOrDefault(name, _neverMoved);
+    private Phase PhaseOf(DiskCheckpoint checkpoint)
+    {
+        if (checkpoint.Level == SaveLevel.Memory || checkpoint.State.Incarnation == JournalCheckpoint.Id)
+            return _neverMoved;
+        var name = $"{checkpoint.State.Name}";
+        string[] patterns = [name, $"{name[0]}*", "*"];
+        return patterns.Select(PhaseOf).MaxBy(phase => phase.At)!;
+    }
+
+    private Phase PhaseOf(string pattern) => _phases.GetValueOrDefault(pattern, _neverMoved);
 
     private void Create(SimHost host)
     {
@@ -67,26 +78,27 @@ internal sealed class SimMoves(SimWorld world, DiskChecker checker)
         world.At(world.Random.Between(20, 150) * Millisecond, Next);
 
         // The later numbers are of checkpoints that are yet to be created, perhaps on a host that is catching up.
-        var name = new CheckpointName($"{world.Random.Pick(["f", "b"])}{world.Random.Below(checker.Checkpoints.Count + 4)}");
+        var name = $"{world.Random.Pick(["f", "b"])}{world.Random.Below(checker.Checkpoints.Count + 4)}";
+        var pattern = world.Random.Chance(0.25) ? world.Random.Pick(["f*", "b*", "*"]) : name;
         var hosts = world.Alive.Where(host => host.Runs && !host.IsRetired).ToArray();
-        if (hosts.Length > 0 && PhaseOf(name).IsMoved is { } wasMoved && (!wasMoved || world.Random.Chance(0.3)))
-            Change(world.Random.Pick(hosts), name, !wasMoved);
+        if (hosts.Length > 0 && PhaseOf(pattern).IsMoved is { } wasMoved)
+            Change(world.Random.Pick(hosts), pattern, moves: !wasMoved && world.Random.Chance(0.7));
     }
 
-    /// <summary>Without an OK the name's state stays unknown for good, because the change may still take effect or be lost.</summary>
-    private void Change(SimHost host, CheckpointName name, bool moves)
+    /// <summary>Without an OK the pattern's state stays unknown for good, because the change may still take effect or be lost.</summary>
+    private void Change(SimHost host, string pattern, bool moves)
     {
-        MoveRecord record = moves ? new MoveRecord.Moved("far", Guid.Empty) : new MoveRecord.Released(0);
-        var set = new ContentOp.Set(MoveRecord.SectionOf(name), record.ToSection(), AisTime.End);
+        var record = new MoveRecord(Guid.Empty, new(pattern), moves ? "far" : null, world.Time);
+        var set = new ContentOp.Set(record.Section, record.ToSection(), AisTime.End);
         var change = new Change(1, _records!.Incarnation, new(world.Random.Guid()), 0, set, host.ClockAt(world.Time) + CallLimit);
-        _phases[name] = new(IsMoved: null);
-        Ask(host, change, reply => _phases[name] = new(reply.Status == AisStatus.Ok ? moves : null));
+        _phases[pattern] = new(IsMoved: null, record.At);
+        Ask(host, change, reply => _phases[pattern] = new(reply.Status == AisStatus.Ok ? moves : null, record.At));
     }
 
     private void Ask(SimHost host, ICommand command, Action<IReply> answered) =>
         world.Step(host, new MachineInput.Local(command, answered));
 
-    /// <summary>One period of a name. Each has its own instance.</summary>
+    /// <summary>One period of a pattern. Each has its own instance.</summary>
     /// <param name="IsMoved">Null while either is allowed.</param>
-    private sealed record Phase(bool? IsMoved);
+    private sealed record Phase(bool? IsMoved, long At);
 }

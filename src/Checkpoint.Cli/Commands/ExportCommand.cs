@@ -58,6 +58,8 @@ public static class ExportCommand
         /// <summary>The time of one loss, so that an option that stays in a timer hides no later one.</summary>
         public string? AcceptedLoss { get; init; }
 
+        private bool AsksForLoss => !(replaces && forces);
+
         public async Task<int> ExportAsync(CancellationToken cancel)
         {
             bool isStandardOutput;
@@ -82,7 +84,7 @@ public static class ExportCommand
 
             _report.OpenLoss = _report.LastLoss is { } loss && IsOpen(loss) ? loss : null;
             _report.Write(invocation, toError: isStandardOutput);
-            return _report.OpenLoss is null ? ExitCode.Ok : ExitCode.Refused;
+            return _report.ShowsLoss ? ExitCode.Refused : ExitCode.Ok;
         }
 
         /// <summary>The hosts name only some checkpoints of a large loss, so any of the others may have been asked for.</summary>
@@ -119,6 +121,8 @@ public static class ExportCommand
                 LeaveOut(AisStatus.NotExist, $"{checkpoint.Name} has {checkpoint.Corrupted} corrupted sections");
             _report.Notes.AddRange(patterns.RequireIn(_report.Existing).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
+            if (AsksForLoss)
+                NoteKept(MirrorLosses.KeptIn(directory));
         }
 
         private async Task WriteAsync(ExportOutput output, CancellationToken cancel)
@@ -148,8 +152,18 @@ public static class ExportCommand
 
             _report.Notes.AddRange(patterns.RequireIn(present).Select(pattern => $"no checkpoint matches {pattern}"));
             writer.Finish();
-            if (!(replaces && forces))
+            if (!AsksForLoss)
+                return;
+            if (link.IsMirror)
+                NoteKept((await link.AskAsync<MirrorProtocol.MirrorStatus>(new MirrorProtocol.GetMirrors(), cancel)).KeptFiles);
+            else
                 _report.LastLoss = await link.LastLossAsync(cancel);
+        }
+
+        private void NoteKept(IReadOnlyList<string> files)
+        {
+            _report.KeptFiles = files;
+            _report.LastLoss = MirrorLosses.LastOf(files);
         }
 
         private void NoteAge(MirrorProtocol.MirrorStatus mirror)

@@ -126,7 +126,7 @@ public static class ImportCommand
         }
 
         if (present.Count > 0 && !link.IsMirror)
-            await RequireWritableAsync(link, plan, cancel);
+            await RequireWritableAsync(link, plan, present, cancel);
         var used = await OpenCheckpoints.FindAsync(link, present, clock, cancel);
         return used.Count == 0
             ? present
@@ -137,13 +137,21 @@ public static class ImportCommand
     }
 
     /// <summary>The old site of a promotion deletes a moved checkpoint, but takes neither its successor nor its backup.</summary>
-    private static async Task RequireWritableAsync(HostLink link, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
+    private static async Task RequireWritableAsync(
+        HostLink link, IReadOnlyList<PlannedCheckpoint> plan, HashSet<CheckpointName> present, CancellationToken cancel)
     {
         // A cluster that has moved checkpoints always lists a mirror.
         if ((await link.AskAsync<MirrorProtocol.NodeMirrors>(new MirrorProtocol.GetMirrors(), cancel)).Rows.Count == 0)
             return;
-        var all = await SiteMoves.FindAsync(link, _ => true, cancel);
-        if (all.Intersect(plan.Select(planned => planned.Checkpoint.Name)).ToList() is { Count: > 0 } moved)
+        var moves = await SiteMoves.ReadAsync(link, cancel);
+        List<CheckpointName> moved = [];
+        foreach (var name in plan.Select(planned => planned.Checkpoint.Name).Where(name => moves.Of(name).Any()))
+        {
+            if (!present.Contains(name) || await SiteMoves.IsSavedAsync(link, name, cancel))
+                moved.Add(name);
+        }
+
+        if (moved.Count > 0)
         {
             throw CliFailure.Refused(
                 AisStatus.Access,

@@ -106,8 +106,8 @@ public static class MirrorCommand
         {
             var mirror = parsed.GetRequiredValue(name);
             await using var link = await invocation.ConnectAsync(cancel);
-            var released = await MirrorRecord.DeleteAsync(link, mirror, invocation.Terminal.Clock, cancel);
-            var writable = released > 0 ? $", and take writes to its {released} moved checkpoints again" : "";
+            var hadMoved = await MirrorRecord.DeleteAsync(link, mirror, invocation.Terminal.Clock, cancel);
+            var writable = hadMoved ? ", and take writes to its moved checkpoints again" : "";
             if (invocation.Json)
                 JsonOutput.Document(invocation.Terminal, new(mirror), CommandShapes.Default.ForgetJson);
             else

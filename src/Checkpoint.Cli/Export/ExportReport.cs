@@ -19,16 +19,27 @@ internal sealed class ExportReport(string path)
     /// <summary>That loss, if it may concern this export and the operator has not accepted it.</summary>
     public SessionProtocol.Loss? OpenLoss { get; set; }
 
+    /// <summary>The exports of lost content that the mirror keeps, if this export is of its copy.</summary>
+    public IReadOnlyList<string> KeptFiles { get; set; } = [];
+
+    public bool ShowsLoss => LossText is not null;
+
     /// <summary>All names that the hosts have, including those that were not requested or could not be read.</summary>
     public HashSet<CheckpointName> Existing { get; } = [];
 
     private int Ephemeral => Leaders + Checkpoints.Sum(checkpoint => checkpoint.Ephemeral);
 
     private (string What, string Next)? LossText => OpenLoss is not { } loss
-        ? null
+        ? KeptText
         : ($"{path} is written, but the hosts have lost {CheckpointsText.Of(loss.Count, loss.Names)}",
             "keep the earlier backups, and restore what you need with 'checkpoint import'. "
             + $"Then add --accept-loss {DurationText.OfTime(loss.FoundAt)} to this command; a later loss fails it again");
+
+    /// <summary>No option accepts this loss, because a mirror whose exports are at their bound does not show a later one.</summary>
+    private (string What, string Next)? KeptText => KeptFiles.Count == 0
+        ? null
+        : ($"{path} is written, but the cluster has lost or restored content, which the mirror keeps in {string.Join(", ", KeptFiles)}",
+            "keep the earlier backups, and restore what you need with 'checkpoint import'. Then move these files out of that directory");
 
     /// <param name="toError">Standard output carries the export itself.</param>
     public void Write(Invocation invocation, bool toError)

@@ -21,7 +21,7 @@ internal sealed record PromotionChoices(bool IsForced, bool IsSure, bool Replace
 /// <summary>
 /// Moves a mirror's copy into a running cluster.
 /// <code>
-///   check the target --> the first site refuses writes --> a last round --> the mirror stops for good --> import --> no later write
+///   check the target --> the first site refuses writes --> a last round --> the mirror stops for good --> import
 ///          `--after an interruption: no write since that round-----------------------^
 /// </code>
 /// A forced promotion leaves out the steps that ask the first site. The mirror tells that site of the move whenever it reaches it.
@@ -63,15 +63,8 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         var (importer, notes) = await FinishAsync(status, backup, cancel);
         if (isResumed && choices.Replaces)
             notes.Add("keep the backups of the interrupted attempts too: only they have what those attempts have replaced");
-        var writes = source is null ? LaterWrites.Unknown : await source.FindLaterWritesAsync(notes, cancel);
-        var notMirrored = source?.NotMirrored ?? 0;
         if (!IsSilent)
-            Report(status, importer, notes, writes, notMirrored);
-        if (writes == LaterWrites.Found)
-            throw CliFailure.Refused(
-                AisStatus.Busy,
-                "the copy is promoted, but programs have used the first site during the promotion",
-                "stop them. The first cluster still has what they wrote, and 'checkpoint export' reads it there");
+            Report(status, importer, notes, source?.NotMirrored ?? 0);
     }
 
     /// <summary>The backup of an interrupted promotion may be the only copy of what that has replaced, so it stays.</summary>
@@ -161,7 +154,7 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(target, replaced, backup, invocation, cancel) : [];
         if (changes.Obsolete.Count > 0)
             notes.Add($"the mirrored cluster no longer has these, so they are deleted here too: {PromotionTarget.Names(changes.Obsolete)}");
-        await _target.ClearAsync(changes, cancel);
+        await _target.ClearAsync(changes, status.Cluster, _names.Parsed, cancel);
         var export = new MirrorExport(invocation, mirror, _names);
         IReadOnlyList<PlannedCheckpoint> plan = [];
         await export.ReadAsync(file => Task.Run(() => plan = ImportPlan.Of(file), cancel), cancel);
@@ -185,17 +178,17 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         return (importer, notes);
     }
 
-    private void Report(MirrorStatus status, CheckpointImporter importer, List<string> notes, LaterWrites writes, int notMirrored)
+    private void Report(MirrorStatus status, CheckpointImporter importer, List<string> notes, int notMirrored)
     {
         if (notMirrored > 0)
             notes.Add($"{notMirrored} checkpoints have the level memory, and stay at the first site: move them with 'checkpoint export' and 'import'");
-        var isLossless = writes == LaterWrites.None && notMirrored == 0;
-        var loss = (writes, notMirrored) switch
+        var isLossless = !choices.IsForced && notMirrored == 0;
+        var loss = (choices.IsForced, notMirrored) switch
         {
-            (LaterWrites.None, 0) when _unnamed.Count > 0 => "no write of these is lost",
-            (LaterWrites.None, 0) => "nothing is lost",
-            (LaterWrites.None, _) => "no mirrored write is lost",
-            _ => $"any writes after {MirrorView.TimeOf(status)} are lost",
+            (true, _) => $"any writes after {MirrorView.TimeOf(status)} are lost",
+            (false, 0) when _unnamed.Count > 0 => "no write of these is lost",
+            (false, 0) => "nothing is lost",
+            _ => "no mirrored write is lost",
         };
         if (!invocation.Json)
         {

@@ -7,9 +7,9 @@ namespace Checkpoint.Cli.Mirrors;
 /// <summary>What the hosts keep of a mirror: its last report, so that they can miss it, and what its promotion has moved.</summary>
 internal static class MirrorRecord
 {
-    /// <returns>The number of checkpoints that take writes again.</returns>
+    /// <returns>Whether its promotion had moved anything.</returns>
     /// <exception cref="CliFailure">The cluster has no such mirror, or the mirror still reports.</exception>
-    public static async Task<int> DeleteAsync(HostLink link, string name, TimeProvider clock, CancellationToken cancel)
+    public static async Task<bool> DeleteAsync(HostLink link, string name, TimeProvider clock, CancellationToken cancel)
     {
         if (link.IsMirror)
             throw new CliFailure(
@@ -19,9 +19,7 @@ internal static class MirrorRecord
             throw CliFailure.Refused(AisStatus.NotExist, $"this cluster has no mirror {name}", "'checkpoint status' shows its mirrors");
 
         await DeleteReportAsync(link, name, mirrors.Now, clock, cancel);
-        var moved = await SiteMoves.FindAsync(link, move => move.Mirror == name, cancel);
-        await SiteMoves.ReleaseAsync(link, moved, cancel);
-        return moved.Count;
+        return await SiteMoves.ForgetAsync(link, name, cancel);
     }
 
     /// <summary>After an interruption, or after <c>drain</c>, only the moves are left.</summary>

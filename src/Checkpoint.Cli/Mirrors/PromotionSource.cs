@@ -4,16 +4,6 @@ using static Checkpoint.Protocol.MirrorProtocol;
 
 namespace Checkpoint.Cli.Mirrors;
 
-/// <summary>Whether the first site has writes that the promoted copy lacks.</summary>
-internal enum LaterWrites
-{
-    None,
-    Unknown,
-
-    /// <summary>A program has written a checkpoint that was created too late to be recorded as moved.</summary>
-    Found,
-}
-
 /// <summary>The first site in a planned promotion. It is reached through the mirror.</summary>
 /// <param name="move">Programs may go on using the other checkpoints.</param>
 /// <param name="say">Shows the progress.</param>
@@ -41,7 +31,7 @@ internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider c
             throw TooOld("a mirror of 0.9 cannot make the first site refuse writes to the moved checkpoints");
         var isResumed = status.Report.State == MirrorState.Promoting;
 
-        // The first pass keeps a promotion that must fail from stopping any program, and brings the mirror the newest names.
+        // The first pass keeps a promotion that must fail from stopping any program.
         await CatchUpAsync();
         await RecordMoveAsync(cancel);
         await CatchUpAsync();
@@ -61,25 +51,6 @@ internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider c
         {
             say($"the first site may refuse writes now ({failure.Message}). Repeat this command, "
                 + $"or stop the mirror and run 'checkpoint mirror forget {mirror.HostName}' there");
-        }
-    }
-
-    /// <summary>A program at the first site can still create a checkpoint and write to it, so that site is asked again.</summary>
-    /// <param name="notes">Gets what the user should know of the answer.</param>
-    public async Task<LaterWrites> FindLaterWritesAsync(List<string> notes, CancellationToken cancel)
-    {
-        try
-        {
-            var present = await PrepareAsync(allowsOpen: true, cancel);
-            if (present.Host == _prepared!.Host)
-                return present.WrittenAt > _prepared.WrittenAt ? LaterWrites.Found : LaterWrites.None;
-            notes.Add("a host of the first site has stopped or restarted meanwhile, so it is unknown whether programs have written there");
-            return LaterWrites.Unknown;
-        }
-        catch (CheckpointException refused)
-        {
-            notes.Add($"the first cluster no longer answers, so it is unknown whether programs have written there: {refused.Reason}");
-            return LaterWrites.Unknown;
         }
     }
 
@@ -137,7 +108,7 @@ internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider c
     {
         try
         {
-            return await PrepareAsync(allowsOpen: false, cancel);
+            return await mirror.AskAsync<PromotionPrepared>(new PreparePromotion { Names = move.Names }, cancel);
         }
         catch (CheckpointException refused)
         {
@@ -161,9 +132,6 @@ internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider c
             return null;
         }
     }
-
-    private Task<PromotionPrepared> PrepareAsync(bool allowsOpen, CancellationToken cancel) =>
-        mirror.AskAsync<PromotionPrepared>(new PreparePromotion { Names = move.Names, AllowsOpen = allowsOpen }, cancel);
 
     /// <summary>A lag below the time of this wait shows a saved round that began after it.</summary>
     private async Task WaitForLastRoundAsync(CancellationToken cancel)

@@ -10,7 +10,7 @@ namespace Checkpoint.Cli.Mirrors;
 /// <summary>What a promotion changes at its target before the import.</summary>
 /// <param name="Replaced">The checkpoints that have to be deleted.</param>
 /// <param name="Obsolete">Those of them that had moved to the mirrored cluster, and were deleted there.</param>
-/// <param name="Arriving">The names that must take writes from now on.</param>
+/// <param name="Arriving">The names that are imported.</param>
 internal sealed record TargetPlan(HashSet<CheckpointName> Replaced, List<CheckpointName> Obsolete, HashSet<CheckpointName> Arriving);
 
 /// <summary>The cluster that is to get a mirror's copy.</summary>
@@ -45,7 +45,9 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         var copies = await mirrorLink.ListCurrentAsync(cancel);
         var wanted = copies.FindAll(row => names.Match(row.Name));
         var all = await link.ListCurrentAsync(cancel);
-        var returning = (await SiteMoves.FindAsync(link, move => move.Target == mirror.Cluster, cancel)).FindAll(names.Match);
+        var moves = await SiteMoves.ReadAsync(link, cancel);
+        RequireNoThirdSite(moves, wanted, mirror.Cluster);
+        var returning = await FindHandedOverAsync(moves, all.FindAll(row => names.Match(row.Name)), mirror.Cluster, cancel);
 
         // After a forced promotion, a checkpoint may be absent only because the mirror had not got it yet.
         var obsolete = all.IntersectBy(choices.IsForced ? [] : returning.Except(wanted.Select(row => row.Name)), row => row.Name).ToList();
@@ -59,12 +61,14 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         var copy = await mirrorLink.AskAsync<NodeStatus>(new GetNodeStatus(), cancel);
         await RequireCountAsync(all.Count - present.Count + wanted.Count, cancel);
         RequireMemory(status, needed: ShareOf(copy.BytesUsed, wanted, copies), freed: ShareOf(status.BytesUsed, present, all));
-        HashSet<CheckpointName> arriving = [.. wanted.Select(row => row.Name), .. returning];
+        HashSet<CheckpointName> arriving = [.. wanted.Select(row => row.Name)];
         return new([.. present.Select(row => row.Name)], obsolete.ConvertAll(row => row.Name), arriving);
     }
 
-    /// <summary>Call it after the backup. The cluster then takes writes to the arriving names, even if they had moved away.</summary>
-    public async Task ClearAsync(TargetPlan plan, CancellationToken cancel)
+    /// <summary>Call it after the backup. The cluster then takes writes to the selected names, even if they had moved away.</summary>
+    /// <param name="source">The mirrored cluster.</param>
+    /// <param name="names">Null for all.</param>
+    public async Task ClearAsync(TargetPlan plan, Guid source, IReadOnlyList<NamePattern>? names, CancellationToken cancel)
     {
         foreach (var name in plan.Obsolete)
             await (await link.ForAsync(name, cancel)).CallAsync(client => client.UnlinkAsync(name, cancel), cancel);
@@ -72,7 +76,7 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         // Nothing can have moved away from a cluster without a mirror.
         var own = await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel);
         if (own.Rows.Count > 0 && await SiteMoves.AreKnownAsync(link, cancel))
-            await SiteMoves.ReleaseAsync(link, plan.Arriving, cancel);
+            await SiteMoves.ReleaseAsync(link, source, names ?? [NamePattern.All], cancel);
     }
 
     /// <summary>The sessions through which an import writes these names.</summary>
@@ -114,6 +118,36 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
                 $"the copy needs {SizeText.Of(needed)}, and the target has room for {SizeText.Of(room)}",
                 "raise checkpoint.replication.memory-max on its hosts");
         }
+    }
+
+    private static void RequireNoThirdSite(MoveList moves, List<CheckpointRow> wanted, Guid source)
+    {
+        var elsewhere = wanted.Select(row => row.Name).ToLookup(name => moves.Of(name).FirstOrDefault(move => move.Peer != source)?.Mirror);
+        if (elsewhere.FirstOrDefault(names => names.Key is not null) is { } moved)
+        {
+            throw CliFailure.Refused(
+                AisStatus.Access,
+                $"the target has moved {Names([.. moved])} to another cluster than the mirrored one; nothing was done",
+                $"only if that cluster no longer takes writes to them, run 'checkpoint mirror forget {moved.Key}' at the target");
+        }
+    }
+
+    /// <summary>A checkpoint that was created after the promoted copy was taken has never been at the other site.</summary>
+    private async Task<List<CheckpointName>> FindHandedOverAsync(
+        MoveList moves, List<CheckpointRow> rows, Guid source, CancellationToken cancel)
+    {
+        List<CheckpointName> names = [];
+        foreach (var name in rows.Select(row => row.Name))
+        {
+            var move = moves.Of(name).FirstOrDefault(one => one.Peer == source);
+            if (move is null || !await SiteMoves.IsSavedAsync(link, name, cancel))
+                continue;
+            var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
+            if (detail.CreationTimestamp <= move.At)
+                names.Add(name);
+        }
+
+        return names;
     }
 
     private async Task RequireCountAsync(int count, CancellationToken cancel)

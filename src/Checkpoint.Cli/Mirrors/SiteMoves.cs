@@ -11,20 +11,33 @@ internal static class SiteMoves
     public static async Task<bool> AreKnownAsync(HostLink link, CancellationToken cancel) =>
         (await link.AskAsync<NodeHosts>(new GetNodeHosts(), cancel)).Protocol >= ProtocolFor.MovedCheckpoints;
 
-    public static async Task<List<CheckpointName>> FindAsync(HostLink link, Func<MoveRecord.Moved, bool> isMeant, CancellationToken cancel)
+    public static async Task<MoveList> ReadAsync(HostLink link, CancellationToken cancel) =>
+        await AreKnownAsync(link, cancel) ? await TableOf(link, cancel).ReadAsync() : MoveList.Empty;
+
+    /// <summary>No mirror follows a checkpoint with the level memory, so no promotion moves it.</summary>
+    public static async Task<bool> IsSavedAsync(HostLink link, CheckpointName name, CancellationToken cancel) =>
+        (await link.AskAsync<NodeStore>(new GetNodeStore(name), cancel)).Level != SaveLevel.Memory;
+
+    /// <summary>Names that have not moved get a record too, because a promoted mirror may tell of their move only later.</summary>
+    /// <param name="peer">The cluster from which they return.</param>
+    public static async Task ReleaseAsync(HostLink link, Guid peer, IEnumerable<NamePattern> patterns, CancellationToken cancel)
     {
-        if (!await AreKnownAsync(link, cancel))
-            return [];
-        var all = await TableOf(link, cancel).ListMovedAsync();
-        return [.. all.Where(moved => isMeant(moved.Value)).Select(moved => moved.Key)];
+        var at = await NextTimeAsync(link, await ReadAsync(link, cancel), cancel);
+        await TableOf(link, cancel).WriteAsync([.. patterns.Select(names => new MoveRecord(peer, names, null, at))], (_, _) => true);
     }
 
-    /// <summary>A name that has not moved gets a record too, because a promoted mirror may tell of its move only later.</summary>
-    public static async Task ReleaseAsync(HostLink link, IReadOnlyCollection<CheckpointName> names, CancellationToken cancel)
+    /// <returns>Whether the mirror had moved anything.</returns>
+    public static async Task<bool> ForgetAsync(HostLink link, string mirror, CancellationToken cancel)
     {
-        var released = new MoveRecord.Released((await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel)).Now);
-        await TableOf(link, cancel).ChangeAsync(names, (_, _) => released);
+        var moves = await ReadAsync(link, cancel);
+        var now = await NextTimeAsync(link, moves, cancel);
+        var forgotten = moves.Records.Where(record => record.Mirror == mirror).Select(record => record.Forgotten(now)).ToList();
+        await TableOf(link, cancel).WriteAsync(forgotten, (_, present) => present?.Mirror == mirror);
+        return forgotten.Count > 0;
     }
+
+    private static async Task<long> NextTimeAsync(HostLink link, MoveList moves, CancellationToken cancel) =>
+        moves.NextTime((await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel)).Now);
 
     private static MoveTable TableOf(HostLink link, CancellationToken cancel) => new(command => link.CallAsync<Result?>(
         async client =>

@@ -25,10 +25,6 @@ internal static class MirrorCodec
             case GetMirrors:
                 to.U8(2);
                 break;
-            case PreparePromotion { AllowsOpen: true } prepare:
-                to.U8(7);
-                WritePatterns(to, prepare.Names);
-                break;
             case PreparePromotion { Names: { } names }:
                 to.U8(5);
                 to.List(names, static (to, name) => to.Text(name.Text));
@@ -78,7 +74,6 @@ internal static class MirrorCodec
         4 => new RecordPromotion(from.Bool()),
         5 => new PreparePromotion { Names = from.List(sizeof(uint), static (ref from) => new NamePattern(from.Text())) },
         6 => new GetPreparation(),
-        7 => new PreparePromotion { Names = ReadPatterns(ref from), AllowsOpen = true },
         8 => new RecordMove(ReadMove(ref from)),
         9 => new UndoMove(),
         10 => new BeginPromotion(ReadMove(ref from), from.List(GuidBytes, static (ref from) => from.Session())),

@@ -48,9 +48,6 @@ internal static class MirrorProtocol
     {
         /// <summary>Only these checkpoints count; null for all.</summary>
         public IReadOnlyList<NamePattern>? Names { get; init; }
-
-        /// <summary>Open checkpoints are no obstacle, because the moved ones can only be read. It needs protocol 11.</summary>
-        public bool AllowsOpen { get; init; }
     }
 
     /// <summary>
@@ -72,7 +69,7 @@ internal static class MirrorProtocol
     /// <param name="Names">Null for all checkpoints.</param>
     public sealed record Move(Guid Target, IReadOnlyList<NamePattern>? Names)
     {
-        public bool Includes(CheckpointName name) => Names is null || Names.Any(pattern => pattern.Matches(name));
+        public IReadOnlyList<NamePattern> Patterns => Names ?? [NamePattern.All];
     }
 
     /// <summary>Has a mirror record the move at the first site. NOT_SUPPORTED if that site lacks the protocol.</summary>

@@ -11,36 +11,29 @@ internal sealed class MoveTable(Func<Command, Task<Result?>> call)
     private const int AttemptsMax = 5;
     private const OpenFlags Access = OpenFlags.Read | OpenFlags.Write;
 
-    public async Task<Dictionary<CheckpointName, MoveRecord.Moved>> ListMovedAsync()
+    public async Task<MoveList> ReadAsync()
     {
-        Dictionary<CheckpointName, MoveRecord.Moved> all = [];
         if (await TryOpenAsync().ConfigureAwait(false) is not { } handle)
-            return all;
+            return MoveList.Empty;
+        List<MoveRecord?> all = [];
         foreach (var batch in (await ScanAsync(handle).ConfigureAwait(false)).Chunk(BatchSize))
-        {
-            foreach (var (id, found) in batch.Zip(await LookupAsync(handle, batch).ConfigureAwait(false)))
-            {
-                if (MoveRecord.Read(found.Data) is MoveRecord.Moved moved)
-                    all[new(id.Bytes.Span)] = moved;
-            }
-        }
-
+            all.AddRange(batch.Zip(await LookupAsync(handle, batch).ConfigureAwait(false), (id, found) => MoveRecord.Read(id, found.Data)));
         await call(new Close(handle)).ConfigureAwait(false);
-        return all;
+        return new(all.OfType<MoveRecord>());
     }
 
-    /// <summary>The changes are on the disks of all hosts when it ends.</summary>
-    /// <param name="change">Gets a name and its present record, if any. It returns the new record, or null to keep that.</param>
-    public async Task ChangeAsync(IReadOnlyCollection<CheckpointName> names, Func<CheckpointName, MoveRecord?, MoveRecord?> change)
+    /// <summary>The records are on the disks of all hosts when it ends.</summary>
+    /// <param name="replaces">Gets a record and the present one of its section, if any. It says whether to write the record.</param>
+    public async Task WriteAsync(IReadOnlyCollection<MoveRecord> records, Func<MoveRecord, MoveRecord?, bool> replaces)
     {
-        if (names.Count == 0)
+        if (records.Count == 0)
             return;
         var open = new Open(MoveRecord.Checkpoint, Access | OpenFlags.Create, MoveRecord.Attributes);
         var handle = ((Opened)(await call(open).ConfigureAwait(false))!).Handle;
         try
         {
-            foreach (var batch in names.Chunk(BatchSize))
-                await ChangeAsync(handle, batch, change, AttemptsMax).ConfigureAwait(false);
+            foreach (var batch in records.Distinct().Chunk(BatchSize))
+                await WriteAsync(handle, batch, replaces, AttemptsMax).ConfigureAwait(false);
         }
         finally
         {
@@ -48,15 +41,14 @@ internal sealed class MoveTable(Func<Command, Task<Result?>> call)
         }
     }
 
-    private async Task ChangeAsync(
-        ulong handle, CheckpointName[] names, Func<CheckpointName, MoveRecord?, MoveRecord?> change, int attempts)
+    private async Task WriteAsync(ulong handle, MoveRecord[] records, Func<MoveRecord, MoveRecord?, bool> replaces, int attempts)
     {
-        var ids = Array.ConvertAll(names, MoveRecord.SectionOf);
+        var ids = Array.ConvertAll(records, record => record.Section);
         List<SectionCondition> conditions = [];
         List<ContentOp> changes = [];
-        foreach (var (name, id, found) in names.Zip(ids, await LookupAsync(handle, ids).ConfigureAwait(false)))
+        foreach (var (record, id, found) in records.Zip(ids, await LookupAsync(handle, ids).ConfigureAwait(false)))
         {
-            if (change(name, MoveRecord.Read(found.Data)) is not { } record)
+            if (!replaces(record, MoveRecord.Read(id, found.Data)))
                 continue;
             conditions.Add(new(id, found.Facts.Sequence));
             changes.Add(new ContentOp.Set(id, record.ToSection(), AisTime.End));
@@ -69,7 +61,7 @@ internal sealed class MoveTable(Func<Command, Task<Result?>> call)
         }
         catch (CheckpointException conflict) when (conflict.Status == AisStatus.FailedOperation && attempts > 1)
         {
-            await ChangeAsync(handle, names, change, attempts - 1).ConfigureAwait(false);
+            await WriteAsync(handle, records, replaces, attempts - 1).ConfigureAwait(false);
         }
     }
 
