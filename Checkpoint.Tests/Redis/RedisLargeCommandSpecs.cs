@@ -6,6 +6,7 @@ public sealed class RedisLargeCommandSpecs
     private const int Keys = 50_000;
 
     [Fact(DisplayName = "No reader sees a part of a flush of very many keys, and subscribers and blocked clients outlast it")]
+    [Trait("Category", "Release")]
     public async Task Large_flush()
     {
         await using var cluster = new RedisCluster(2);

@@ -1,4 +1,5 @@
 using Checkpoint.Actors.Content;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
 
@@ -8,8 +9,13 @@ internal sealed class ApplyJob(Replica replica, TableUpdate update, long sliceWo
 {
     public override bool IsPublishing => update.IsPublishing;
 
-    /// <summary>Not with more updates behind it: a host that applies more slowly than their orderer does would keep ever more of them.</summary>
-    public override bool GivesWay => replica.Log.End == replica.Mark + 1;
+    /// <summary>
+    /// Not with more updates behind it: a host that applies more slowly than their orderer does would keep ever more of them.
+    /// Nor for a flush, which may have millions of sections and holds up all readers of its checkpoint.
+    /// </summary>
+    public override bool GivesWay =>
+        replica.Log.End == replica.Mark + 1
+        && replica.Log[replica.Log.End].Body is not LogBody.Content { Op: ContentOp.Transaction { DeletesAll: true } };
 
     public override bool Step()
     {
