@@ -42,7 +42,7 @@ public sealed class ExportTests : IDisposable
     [Fact(DisplayName = "An export at a starting host waits for its count of lost checkpoints")]
     public async Task Loss_not_counted_yet()
     {
-        Queue<HostReadiness> start = new([HostReadiness.Saving, HostReadiness.CatchingUp, HostReadiness.Ready]);
+        Queue<HostReadiness> start = new([HostReadiness.Saving, HostReadiness.Unknown, HostReadiness.CatchingUp, HostReadiness.Ready]);
         await using var host = HostWith(request => request.Command switch
         {
             GetNodeHosts => Ok(request, new NodeHosts(HostProtocol.Version, [new(FakeGateway.Host, null, start.Dequeue())])),

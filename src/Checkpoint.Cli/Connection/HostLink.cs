@@ -198,7 +198,8 @@ public sealed class HostLink : IAsyncDisposable
         async ValueTask RequireStartedAsync(CheckpointClient client)
         {
             var hosts = await client.Calls.CallAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel);
-            if (hosts.Rows.Any(row => row.Host == _welcome.Host && row.Readiness is HostReadiness.CatchingUp or HostReadiness.Saving))
+            var readiness = hosts.Rows.FirstOrDefault(row => row.Host == _welcome.Host)?.Readiness;
+            if (readiness is HostReadiness.CatchingUp or HostReadiness.Saving or HostReadiness.Unknown)
                 throw new CheckpointException(AisStatus.TryAgain, $"{HostName} is not ready, so it may not know of lost checkpoints yet");
         }
     }
