@@ -5,11 +5,9 @@ namespace Checkpoint.Client;
 /// <summary>How an open that may create a checkpoint raises the retention of one that exists. Durations are in nanoseconds.</summary>
 internal static class RetentionRaise
 {
-    /// <summary>The default of 0.9, which nobody may have chosen.</summary>
-    private const long FormerDefault = 3600 * AisTime.NanosecondsPerSecond;
-
     /// <param name="named">Null if the open names no retention.</param>
-    public static bool IsDue(long present, long? named) => named is null ? present == FormerDefault : named > present;
+    public static bool IsDue(long present, long? named) =>
+        named is null ? present == CreationAttributes.FormerDefaultRetention : named > present;
 
     /// <summary>Opens the checkpoint once more, because the program's own handle may lack the right to write.</summary>
     /// <returns>A handle whose retention the caller sets, and which it then closes.</returns>

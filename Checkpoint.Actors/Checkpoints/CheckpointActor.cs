@@ -47,6 +47,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
             Hold = node.ReattachHold,
             Ended = node.EndedPrograms,
             Stopped = node.StoppedHosts,
+            StoppedRelays = node.StoppedRelays,
             IsCountingLosses = node.IsCountingLosses,
         };
         var self = Self;

@@ -73,9 +73,17 @@ internal sealed partial class EntityMachine
             yield return (_now, () => Depart(ended.Contains, _now));
     }
 
-    private long StoppedUntil(HostId host) => Stopped?.Until(host) ?? long.MinValue;
+    private long RelaysStoppedUntil => StoppedRelays?.UntilAny() ?? long.MinValue;
 
-    /// <summary>The host has stopped cleanly, and its handles still count.</summary>
+    /// <summary>A lost host may have kept its remote handles for a stopped relay, and only that host knew which.</summary>
+    private long StoppedUntil(HostId host)
+    {
+        var until = Stopped?.Until(host) ?? long.MinValue;
+        var relaysUntil = RelaysStoppedUntil;
+        return relaysUntil > until && State.Lives.Values.Any(life => life.HasRemoteOpenerOn(host)) ? relaysUntil : until;
+    }
+
+    /// <summary>The host or a relay has stopped cleanly, and the handles of that host still count.</summary>
     private bool IsStopped(HostId host) => StoppedUntil(host) > _now;
 
     /// <summary>The lost hosts, each with the time from which the grace period of its handles counts.</summary>
@@ -84,7 +92,7 @@ internal sealed partial class EntityMachine
 
     /// <summary>From when the grace period and the retention of an awaited incarnation count.</summary>
     private long CountedUntil(IncarnationId incarnation) => _unnoted.Contains(incarnation)
-        ? Math.Max(_awaitedSince[incarnation], Stopped?.UntilAny() ?? long.MinValue)
+        ? Math.Max(_awaitedSince[incarnation], Math.Max(Stopped?.UntilAny() ?? long.MinValue, RelaysStoppedUntil))
         : _awaitedSince[incarnation];
 
     /// <summary>The openers of lost hosts whose programs have ended, and so need no grace period.</summary>

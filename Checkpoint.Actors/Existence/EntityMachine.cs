@@ -77,6 +77,9 @@ internal sealed partial class EntityMachine
     /// <summary>That of this run's host; null where no host stops cleanly.</summary>
     public StoppedHosts? Stopped { get; init; }
 
+    /// <summary>The same for relays.</summary>
+    public StoppedHosts? StoppedRelays { get; init; }
+
     /// <summary>This run's host has yet to count the checkpoints that were lost before its start.</summary>
     public Func<bool> IsCountingLosses { get; init; } = () => false;
 

@@ -17,11 +17,16 @@ public static class NodeProtocol
 
     public sealed record Draining(ulong Number) : IMessage;
 
+    /// <summary>To a host that has started after a relay's clean stop. This needs <see cref="ProtocolFor.StoppedRelays"/>.</summary>
+    /// <param name="Ago">Nanoseconds since that stop.</param>
+    internal sealed record RelayStopped(HostId Relay, long Ago) : IMessage;
+
     internal static string ManifestOf(IMessage message) => message switch
     {
         Introduction => "ni",
         DrainNode => "nd",
         Draining => "ng",
+        RelayStopped => "nr",
         _ => throw new ArgumentException($"{message.GetType().Name} has no manifest", nameof(message)),
     };
 
@@ -41,6 +46,10 @@ public static class NodeProtocol
             case Draining draining:
                 to.U64(draining.Number);
                 break;
+            case RelayStopped stopped:
+                to.Host(stopped.Relay);
+                to.I64(stopped.Ago);
+                break;
         }
 
         return to.ToArray();
@@ -55,6 +64,7 @@ public static class NodeProtocol
             "ni" => new Introduction(from.Host(), from.Text(), from.Bool()),
             "nd" => new DrainNode(from.U64()),
             "ng" => new Draining(from.U64()),
+            "nr" => new RelayStopped(from.Host(), from.I64()),
             _ => null,
         };
         if (message is not null)

@@ -64,6 +64,7 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<ClusterEvent.UnreachableMember>(silent => Lose(silent.Member, silent.Member.Status));
         Receive<ClusterEvent.MemberRemoved>(OnRemoved);
         Receive<NodeProtocol.Introduction>(OnIntroduction);
+        Receive<NodeProtocol.RelayStopped>(stopped => _node.StoppedRelays.OnStopped(stopped.Relay, Now - stopped.Ago));
         Receive<PeerMessage.DrainIfSafe>(_ => CheckDrain());
         Receive<PeerMessage.Query>(_ => Sender.Tell(Report(_missing.Rows, [.. _missing.Forgotten]) with { IsLeaving = IsLeaving }));
         Receive<PeerMessage.MissingReport>(OnMissingNews);
@@ -288,8 +289,11 @@ public sealed class SessionRegistry : ReceiveActor
         if (_nodeNames.TryAdd(introduction.Host, introduction.NodeName))
             _missing.Meet(introduction.Host, introduction.NodeName, wasHere: _older.Contains(introduction.Host));
         _node.Counters.Missing = _missing.Rows;
-        if (!introduction.IsAnswer)
-            Sender.Tell(new NodeProtocol.Introduction(_node.Self, _node.NodeName, true));
+        if (introduction.IsAnswer)
+            return;
+        Sender.Tell(new NodeProtocol.Introduction(_node.Self, _node.NodeName, true));
+        if (_node.Machine?.Protocol >= ProtocolFor.StoppedRelays)
+            _node.StoppedRelays.Awaited(Now).ForEach(relay => Sender.Tell(new NodeProtocol.RelayStopped(relay.Stopped, Now - relay.Since)));
     }
 
     /// <summary>A host that has introduced itself since the other one spoke is there.</summary>

@@ -51,19 +51,24 @@ public sealed class RelayMoveSpecs : IAsyncLifetime
         await Eventually.TrueAsync("its handle is closed", async () => (await next.DescribeAsync(name)).Openers == 0);
     }
 
-    [Fact(DisplayName = "R2: a checkpoint with the retention 0 outlasts a clean stop of its program's relay, but not a kill")]
+    [Fact(DisplayName = "R2: a checkpoint with the retention 0 outlasts its relay's clean stop and a restart of each host, but not a kill")]
     public async Task Clean_stop()
     {
         _cluster.Settings.Add("checkpoint.entity.reattach-grace=2s");
-        await _cluster.RunAsync(0);
+        var hosts = await _cluster.StartAllAsync();
         var relay = _cluster.StartRelay();
         await relay.ReadyAsync();
-        await using var witness = await ConnectAsync(_cluster.SocketPath(0));
         await using var program = await ConnectAsync(_cluster.RelaySocket);
         await program.OpenOrCreateAsync("brief", Brief);
 
         Assert.Equal(0, await relay.StopAsync());
+        for (var index = 0; index < hosts.Count; index++)
+        {
+            Assert.Equal(0, await hosts[index].StopAsync());
+            await _cluster.RunAsync(index);
+        }
 
+        await using var witness = await ConnectAsync(_cluster.SocketPath(0));
         // The end of this retention shows that the grace period has passed.
         await _cluster.CommandAsync(0, "put", "clock", "s", "x", "--retention", "3s");
         await Eventually.TrueAsync("that retention ends", async () => await witness.TryShowAsync("clock") is null);

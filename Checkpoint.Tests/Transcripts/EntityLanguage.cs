@@ -33,6 +33,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   filling a'                         that host has no full replica until "deliver"
 ///   no active                          the replicas lose the active one, as in a drain, a quarantine or a restore
 ///   stop a                             it stops cleanly; a view without it follows      drain a     nobody waits for it any more
+///   relay stops, relay returns         it stops cleanly, or its next run connects
 ///   resident                           runs that begin from now on are not passivated while the checkpoint is open
 ///   import p at a                      as "open p at a create", by 'checkpoint import'
 ///   visit v at a                       as "open v at a", by another command of the operator
@@ -51,6 +52,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private readonly ReattachHold _hold = new(EntityRun.Options.ReattachGrace);
     private readonly EndedPrograms _ended = new();
     private readonly StoppedHosts _stopped = new();
+    private readonly StoppedHosts _relays = new();
+    private long _relayRun;
     private readonly TranscriptTime _time = new();
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _journal = [];
     private readonly SortedDictionary<long, CheckpointEvents.IEvent> _written = [];
@@ -167,6 +170,12 @@ internal sealed class EntityLanguage : ITranscriptLanguage
                 _time.Pass(50 * Millisecond);
                 _stopped.OnStopped(IdOf(host), _time.Now);
                 break;
+            case ["relay", "stops"]:
+                _relays.OnStopped(new("relay", ++_relayRun), _time.Now);
+                break;
+            case ["relay", "returns"]:
+                _relays.OnConnected(new("relay", _relayRun + 1), _time.Now);
+                break;
             case ["drain", var host]:
                 _stopped.OnGone(IdOf(host), _time.Now);
                 break;
@@ -281,7 +290,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         _refused.TryAdd(home, new RefusedUnlinks());
         var run = new EntityRun(
             home, _options, _time, () => new IncarnationId(new Guid(++_incarnations, 0, 0, new byte[8])), _refused[home],
-            _hold, _ended, _stopped, CarryOut);
+            _hold, _ended, _stopped, _relays, CarryOut);
         run.LastSequence = _written.Keys.LastOrDefault();
         run.Tell(new EntityInput.Recovered([.. _journal.Select(row => (row.Key, row.Value))], run.LastSequence));
         return run;

@@ -8,7 +8,7 @@ namespace Checkpoint.Tests.Transcripts;
 /// <param name="carryOut">Told of every effect; a <see cref="EntityEffect.Persist"/> is answered by <see cref="Written"/>.</param>
 internal sealed class EntityRun(
     HostId host, CheckpointEntityOptions options, TranscriptTime time, Func<IncarnationId> newIncarnation, RefusedUnlinks refused, ReattachHold hold,
-    EndedPrograms ended, StoppedHosts stopped, Action<EntityRun, EntityEffect> carryOut)
+    EndedPrograms ended, StoppedHosts stopped, StoppedHosts relays, Action<EntityRun, EntityEffect> carryOut)
 {
     public static readonly CheckpointEntityOptions Options = new()
     {
@@ -24,7 +24,13 @@ internal sealed class EntityRun(
         PingsPerSecond = 1000,
     };
 
-    private readonly EntityMachine _machine = new(host, options, newIncarnation, refused) { Hold = hold, Ended = ended, Stopped = stopped };
+    private readonly EntityMachine _machine = new(host, options, newIncarnation, refused)
+    {
+        Hold = hold,
+        Ended = ended,
+        Stopped = stopped,
+        StoppedRelays = relays,
+    };
     private readonly Queue<EntityInput> _held = [];
     private bool _isWriting;
     private long _armedFor = AisTime.End;

@@ -43,6 +43,9 @@ public sealed record CheckpointLife(
 
     public bool HasOpenerOn(HostId host) => Openers.Values.Any(opener => opener.Host == host);
 
+    public bool HasRemoteOpenerOn(HostId host) =>
+        Openers.Values.Any(opener => opener.Host == host && opener.Flags.HasFlag(CheckpointProtocol.Opener.Remote));
+
     public CheckpointEvents.KeptIncarnation Keep() =>
         new(Id, Attributes, CreationTime, RetentionDuration, ClosedAt, Unlinked, Active, CreatedBy);
 

@@ -55,7 +55,14 @@ internal sealed class StoppedHosts
             return _stops.TryGetValue(host, out var stop) ? stop.Until : long.MinValue;
     }
 
-    /// <summary>The same for handles of which nobody knows the host.</summary>
+    /// <summary>Those whose handles still count, each with the time of its stop.</summary>
+    public List<(HostId Stopped, long Since)> Awaited(long now)
+    {
+        lock (_stops)
+            return [.. _stops.Where(stop => stop.Value.Until > now).Select(stop => (stop.Key, stop.Value.Since))];
+    }
+
+    /// <summary>As <see cref="Until"/>, for handles of which nobody knows the host.</summary>
     public long UntilAny()
     {
         lock (_stops)

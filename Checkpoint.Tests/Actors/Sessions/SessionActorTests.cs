@@ -261,7 +261,7 @@ public sealed class SessionActorTests : TestKit
         foreach (object message in new object[]
                  {
                      Hello, new Parcel(1, 0, 1, new byte[9]), new NodeProtocol.Introduction(SessionDriver.Host, "node1", true),
-                     new NodeProtocol.DrainNode(4), new NodeProtocol.Draining(4),
+                     new NodeProtocol.DrainNode(4), new NodeProtocol.Draining(4), new NodeProtocol.RelayStopped(new("relay1", 7), 9),
                      new Admitted("akka.tcp://a@b:1/user/x", "/run/x.sock", "h:1", SessionOptions.Defaults.Welcome(SessionDriver.Session, "n", SessionDriver.Host, Profile.Strict, false)),
                  })
         {

@@ -17,6 +17,9 @@ public sealed record CreationAttributes(
     /// <summary>On the wire, <see cref="IsLinuxHa"/> is this bit of the flags.</summary>
     internal const uint LinuxHaBit = 1u << 31;
 
+    /// <summary>In 0.9, <c>put</c> and .NET programs gave this retention to a checkpoint unasked.</summary>
+    internal const long FormerDefaultRetention = 3600 * AisTime.NanosecondsPerSecond;
+
     /// <summary>Created through AIS A.01.01: it has a default section beside its named ones, and any declared size. An open does not compare this.</summary>
     public bool IsLinuxHa { get; init; }
 

@@ -27,6 +27,9 @@ public static class ProtocolFor
     /// <summary>The flag in the close of a handle that a lost session has kept until a reattachment.</summary>
     internal const int ReplacedHandles = 11;
 
+    /// <summary>The message that tells a new host of a relay's clean stop.</summary>
+    internal const int StoppedRelays = 11;
+
     /// <summary>The record of the checkpoints that a promotion has moved, and the questions about writes and deletions.</summary>
     internal const int MovedCheckpoints = 11;
 }

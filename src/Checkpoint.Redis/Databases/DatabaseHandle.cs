@@ -4,9 +4,6 @@ namespace Checkpoint.Redis;
 internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, SessionProtocol.Opened opened, TimeSpan timeout)
     : IKeyReader, IDisposable
 {
-    /// <summary>In 0.9, <c>put</c> and .NET programs gave it to a checkpoint unasked.</summary>
-    private const long FormerDefaultRetention = 3600 * AisTime.NanosecondsPerSecond;
-
     /// <summary>The checkpoint was unlinked or lost, or the session has ended. The name has to be opened again.</summary>
     public bool IsStale => session.IsEnded;
 
@@ -96,7 +93,7 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
             return;
         var answer = await TryCallAsync(new SessionProtocol.GetStatus(opened.Handle));
         var present = (answer.Body as SessionProtocol.Status)?.Descriptor.Attributes ?? opened.Attributes;
-        if (present.RetentionDuration == FormerDefaultRetention && await TryKeepForeverAsync(name))
+        if (present.RetentionDuration == CreationAttributes.FormerDefaultRetention && await TryKeepForeverAsync(name))
             present = present with { RetentionDuration = AisTime.End };
         if (RedisKeys.WarningFor(name, present) is { } warning)
             host.Warn($"{warning}.");
