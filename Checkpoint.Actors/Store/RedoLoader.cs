@@ -36,7 +36,10 @@ internal sealed class RedoLoader(IEnumerable<StoredCheckpoint> loaded, ContentMe
         {
             foreach (var checkpoint in _checkpoints.Values)
                 checkpoint.Table.Release();
-            throw new IOException($"its redo log, which has the last writes, cannot be applied: {e.Message}", e);
+            throw new IOException(
+                $"its redo log, which has the last writes, cannot be applied: {e.Message}. "
+                + "Only to go on without those writes, move the files redo-* out of the store",
+                e);
         }
 
         return new(firstFile, nextFile, _replayed, _deleted) { UnreadBytes = unreadBytes };
