@@ -10,8 +10,21 @@ internal sealed record KeptExports(IReadOnlyList<string> Paths, bool IsFull)
 
     public static KeptExports In(string directory, long bytesMax)
     {
-        var paths = Directory.Exists(directory) ? Directory.GetFiles(directory, "kept-*.export") : [];
+        var paths = PathsIn(directory);
         var bytes = paths.Select(path => new FileInfo(path)).Where(file => file.Exists).Sum(file => Math.Max(file.Length, FileBytesMin));
         return new([.. paths.Order(StringComparer.Ordinal)], bytes >= bytesMax);
+    }
+
+    private static string[] PathsIn(string directory)
+    {
+        try
+        {
+            return Directory.GetFiles(directory, "kept-*.export");
+        }
+        catch (DirectoryNotFoundException)
+        {
+            // The mirror reports the removal of its directory, and that report must not fail for the same cause.
+            return [];
+        }
     }
 }
