@@ -75,6 +75,9 @@ public sealed class MirrorSpecs : IAsyncLifetime
         await First.StartAsync(0, Store);
         await First.RunAsync("put", "late", "one", "old site");
         await First.RunAsync("put", "only", "one", "old site");
+        await First.RunAsync("put", "empty", "one", "old site");
+        await First.RunAsync("delete", "empty", "one");
+        await Second.RunAsync("put", "empty", "one", "new site");
         await Second.RunAsync("put", "late", "one", "new site");
         First.Hosts.StartMirror();
         Second.Hosts.StartMirror();

@@ -52,7 +52,11 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         // After a forced promotion, a checkpoint may be absent only because the mirror had not got it yet.
         var obsolete = all.IntersectBy(choices.IsForced ? [] : returning.Except(wanted.Select(row => row.Name)), row => row.Name).ToList();
         var present = all.IntersectBy(wanted.Select(row => row.Name), row => row.Name).Concat(obsolete).ToList();
-        await new TargetContent(link, mirrorLink, choices, earlier).RequireReplaceableAsync(present, wanted, [.. returning], cancel);
+
+        // A refused write to a new name leaves an empty checkpoint, which is no content of the target's own.
+        var empty = present.Where(row => row.Sections == 0 && moves.Of(row.Name).Any(move => move.Peer == mirror.Cluster));
+        var contested = wanted.ExceptBy(empty.Select(row => row.Name).Except(returning), row => row.Name).ToList();
+        await new TargetContent(link, mirrorLink, choices, earlier).RequireReplaceableAsync(present, contested, [.. returning], cancel);
         var open = await OpenCheckpoints.FindAsync(link, present.Select(row => row.Name), clock, cancel);
         if (open.Count > 0)
             throw CliFailure.Refused(AisStatus.Busy, $"programs have these open at the target: {Names(open)}", "stop them, and the Redis clients");

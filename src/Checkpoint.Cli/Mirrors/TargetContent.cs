@@ -9,7 +9,7 @@ namespace Checkpoint.Cli.Mirrors;
 internal sealed class TargetContent(HostLink target, HostLink mirror, PromotionChoices choices, EarlierAttempts? earlier)
 {
     /// <param name="present">The target's checkpoints that would be deleted.</param>
-    /// <param name="copies">The mirror's checkpoints that move.</param>
+    /// <param name="copies">The mirror's checkpoints that move, and of which the target may have newer content.</param>
     /// <param name="moved">The names that the target has handed over to the mirrored cluster.</param>
     /// <exception cref="CliFailure">That would undo writes, and the user has not asked for it.</exception>
     public async Task RequireReplaceableAsync(
