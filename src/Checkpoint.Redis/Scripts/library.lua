@@ -171,7 +171,7 @@ for event in string.gmatch('__add __sub __mul __div __mod __pow __unm __concat _
     if debug.getmetatable(right) == join then right = right[1] end
     local handler = handler_of(left, event) or handler_of(right, event)
     if handler then return handler(left, right) end
-    if event == '__le' then return not (right < left) end
+    if event == '__le' then return not (right < left) end -- luacheck: ignore 581 (tables without __le fall back on __lt)
     error('attempt to use a table value without ' .. event, 2)
   end
 end
