@@ -55,6 +55,7 @@ public readonly record struct CallOrigin(CallKind Kind, long BeganAt)
         SessionProtocol.IterationNext or SessionProtocol.Scan => CallKind.IterationNext,
         SessionProtocol.IterationFinalize => CallKind.IterationFinalize,
         SessionProtocol.Track or SessionProtocol.ScanLocal or SessionProtocol.ReportMissedChanges => CallKind.Track,
+        SessionProtocol.CatchUp => CallKind.Track,
         SessionProtocol.FindOwner => CallKind.FindOwner,
         _ => CallKind.Administration,
     };

@@ -45,11 +45,17 @@ public static class ReplicaAgentProtocol
 
         /// <summary>If this host is the first of the view, where Sentinel sends Redis clients, it becomes the checkpoint's primary.</summary>
         public bool WantsPrimary { get; init; }
+
+        /// <inheritdoc cref="HostMessage.Change.Term"/>
+        internal Term? Term { get; init; }
+
+        /// <inheritdoc cref="HostMessage.Change.WantsSequence"/>
+        internal bool WantsSequence { get; init; }
     }
 
     public sealed record ChangeAnswer(ulong Number, ContentResult Result) : IReply
     {
-        /// <summary>Of the update that the change became; 0 if this host has not seen it.</summary>
+        /// <summary>Of the update that the change became; 0 if this host has not seen it, and the change has not asked for it.</summary>
         public long Sequence { get; init; }
 
         public AisStatus Status => Result.Status;
@@ -76,6 +82,14 @@ public static class ReplicaAgentProtocol
 
     /// <summary>See <see cref="SessionProtocol.ScanLocal"/>. It is never sent to another host either.</summary>
     internal sealed record ScanLocal(uint Cursor) : QueryBody;
+
+    /// <summary>See <see cref="SessionProtocol.LookupLocal"/>. It is never sent to another host either.</summary>
+    internal sealed record LookupLocal(IReadOnlyList<ReadElement> Elements) : QueryBody.Read(Elements);
+
+    /// <summary>Answered by <see cref="CaughtUp"/> when the trackers have been told all that is in this host's log now.</summary>
+    internal sealed record CatchUp : QueryBody;
+
+    internal sealed record CaughtUp(bool IsUnlinked) : QueryResult;
 
     /// <summary>The result of a <see cref="TakeSnapshot"/>. Its receiver disposes of the table.</summary>
     public sealed record SnapshotTaken(IncarnationState State, TableSnapshot Table) : QueryResult;

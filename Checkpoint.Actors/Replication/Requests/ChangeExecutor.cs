@@ -100,6 +100,8 @@ internal sealed class ChangeExecutor(
             return (SetAsideText.Result(replica), 0);
         if (MoveRefusal(replica, change.Op) is { } moved)
             return (moved, 0);
+        if (change.Term is { } term && TermCheck.Refusal(replicas, replica, term) is { } fenced)
+            return (fenced, 0);
         if (PastExpirations.Judge(change.Op, change.Past, context.Wall) is not { } op)
             return (new(AisStatus.InvalidParam, "the expiration time is past"), 0);
         if (replica.LacksActive && !change.NeedsNoActive)
@@ -250,6 +252,8 @@ internal sealed class ChangeExecutor(
         {
             Past = change.Past,
             NeedsNoActive = change.NeedsNoActive,
+            Term = change.Term,
+            WantsSequence = change.WantsSequence,
         };
         Enter(replica, new ChangeRequest(context, null, command, caller: null, tenure: change.Tenure)
         {

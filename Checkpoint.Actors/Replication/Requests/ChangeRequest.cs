@@ -39,7 +39,7 @@ internal sealed class ChangeRequest(
     /// <summary>What it became, as this host's log has it.</summary>
     public LogEntry? Seen { get; set; }
 
-    /// <summary>Its sequence, if this host has ordered it.</summary>
+    /// <summary>Its sequence, if this host has ordered it or the primary has named it.</summary>
     public long OrderedAs { get; set; }
 
     /// <summary>While it is sent in a protocol that repeats changes: its place among the unanswered ones of its session.</summary>
@@ -62,6 +62,8 @@ internal sealed class ChangeRequest(
         Context.View, Incarnation, Outgoing!.SentUnder.Tenure, Id, command.Session, command.Number, command.Handle, Deadline, command.Past, command.Op)
     {
         NeedsNoActive = command.NeedsNoActive,
+        Term = command.Term,
+        WantsSequence = command.WantsSequence,
         Window = InWindow is { } node ? new(node.Previous?.Value.Command.Number ?? 0, node.List!.First!.Value.Command.Number) : null,
     };
 
@@ -88,7 +90,7 @@ internal sealed class ChangeRequest(
             return;
         }
 
-        var answer = new HostMessage.ChangeAnswer(Context.View, Id, wasMoved, result);
+        var answer = new HostMessage.ChangeAnswer(Context.View, Id, wasMoved, result) { Sequence = command.WantsSequence ? OrderedAs : 0 };
         AnswerKeeper?.Keep(command.Number, answer);
         Context.Send(Peer!, answer);
     }

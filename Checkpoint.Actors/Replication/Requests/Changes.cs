@@ -128,6 +128,7 @@ internal sealed class Changes(
         {
             outgoing.Pass(change);
             var committed = CommittedBy(answer, change, replica);
+            change.OrderedAs = answer.Sequence;
             change.Answer(answer.Result);
             replicas.Advance(replica, committed);
         }

@@ -202,7 +202,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
         replica.WaitingReads.Add(query);
         _waiting.Add(replica);
         replica.Orderer?.SendGathered();
-        if (query.Body is QueryBody.Lookup)
+        if (query.Body is QueryBody.Lookup || IsOfFollower(query.Body))
             AwaitedCommits.Ask(context, keeper.Current!, replica, query.WaitFor);
     }
 
@@ -227,6 +227,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             ServeStable(query, replica);
         else if (query.Body is ReplicaAgentProtocol.TakeSnapshot or ReplicaAgentProtocol.ScanLocal)
             ServeSnapshot(query, replica);
+        else if (IsOfFollower(query.Body))
+            ServeFollower(query, replica);
         else if (replica.Orderer is { } orderer)
             ServeHead(query, replica, orderer);
         else if (query.IsRemote)
@@ -264,6 +266,19 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             ServeStable(query, replica);
         else
             query.Answer(new ContentResult(AisStatus.BadOperation, $"this host's replica of {replica.Name} is incomplete or quarantined"));
+    }
+
+    private static bool IsOfFollower(QueryBody body) => body is ReplicaAgentProtocol.LookupLocal or ReplicaAgentProtocol.CatchUp;
+
+    /// <summary>A replica that cannot serve refuses as it refuses a tracker.</summary>
+    private void ServeFollower(QueryRequest query, Replica replica)
+    {
+        if (!replica.IsFull)
+            query.Answer(new ContentResult(AisStatus.TryAgain, "this host's replica is catching up"));
+        else if (replica.IsSetAside)
+            query.Answer(SetAsideText.Result(replica));
+        else
+            ServeStable(query, replica);
     }
 
     private void ServeStable(QueryRequest query, Replica replica)
@@ -340,6 +355,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             return;
         IReadOnlyList<SectionId> ids = query.Body switch
         {
+            ReplicaAgentProtocol.LookupLocal => [], // Only the primary may show the sections of an asynchronous checkpoint.
             QueryBody.Read { Elements: [var only] } => [only.Id],
             QueryBody.DescribeSections { Ids.Count: > 1 } describe => describe.Ids, // Who walks over the sections reads them next.
             _ => [],

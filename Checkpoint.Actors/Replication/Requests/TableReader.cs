@@ -34,7 +34,7 @@ internal static class TableReader
         {
             case QueryBody.Lookup or QueryBody.Scan when replica.State.Unlinked:
                 return (new QueryResult.Refused(AisStatus.BadOperation, $"{replica.Name} is unlinked"), null);
-            case QueryBody.Lookup lookup when room?.TryReserve((long)lookup.Elements.Count * SectionFacts.SizeBytes) == false:
+            case QueryBody.Read all when HasFacts(all) && room?.TryReserve((long)all.Elements.Count * SectionFacts.SizeBytes) == false:
                 return (new QueryResult.Refused(AisStatus.NoMemory, room.Refused), null);
             case QueryBody.Scan scan:
                 return (Reserved(SectionScan.Step(table, scan.Cursor), room), null);
@@ -42,6 +42,8 @@ internal static class TableReader
                 return (Reserved(SectionScan.Steps(table, scan.Cursor, replica.StepWorkMax), room), null);
             case QueryBody.Read read:
                 return Begin(read, table, pending, replica.StepWorkMax, room);
+            case ReplicaAgentProtocol.CatchUp:
+                return (new ReplicaAgentProtocol.CaughtUp(replica.State.Unlinked), null);
             case QueryBody.Describe:
                 return (new QueryResult.Described(new CheckpointDescriptor(
                     replica.State.PresentAttributes with { RetentionDuration = replica.State.RetentionDuration },
@@ -71,13 +73,15 @@ internal static class TableReader
     {
         var reader = new SectionReader(table, read.Elements, pending, room, withHead: read is QueryBody.ReadSection)
         {
-            Facts = read is QueryBody.Lookup ? new() : null,
+            Facts = HasFacts(read) ? new() : null,
         };
         if (ContentWork.Of(read.Elements.Count, 0) > workMax)
             return (null, reader);
         reader.LookUp(LookUpSteps * Math.Min(workMax, long.MaxValue / LookUpSteps));
         return reader.NeedsTable || reader.Bytes > workMax ? (null, reader) : Whole(reader);
     }
+
+    private static bool HasFacts(QueryBody.Read read) => read is QueryBody.Lookup or ReplicaAgentProtocol.LookupLocal;
 
     private static QueryResult Reserved(ReadOnlyMemory<byte> page, Reservation? room) =>
         room?.TryReserve(page.Length) == false ? new QueryResult.Refused(AisStatus.NoMemory, room.Refused) : new QueryResult.Read([page]);

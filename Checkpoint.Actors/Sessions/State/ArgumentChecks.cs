@@ -19,6 +19,8 @@ public static class ArgumentChecks
             Open open => CheckOpen(open, rules),
             Attach attach => CheckFlags(attach.Flags),
             SetRetention { Duration: < 0 } set => Refusal.Invalid($"retention duration {set.Duration} ns is negative"),
+            Commit { Term.Leadership.Length: 0 or > ActiveNames.NameMaxBytes } =>
+                Refusal.Invalid($"the name of a leadership has 1 to {ActiveNames.NameMaxBytes} bytes"),
             Change change => CheckChange(change.Op, rules),
             Read { Elements.Count: 0 } when rules.EmptyVectorBeforeHandle => Refusal.Invalid("a vector of 0 elements"),
             Read read when rules.RefusesZeroBuffer => CheckZeroBuffers(read),

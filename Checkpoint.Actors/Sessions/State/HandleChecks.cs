@@ -25,7 +25,7 @@ public static class HandleChecks
         {
             Change { Op: ContentOp.Transaction { IsEmpty: true, AsksPriority: false } } when rights.HasFlag(OpenFlags.Read) => OpenFlags.Read,
             Change or SetActiveReplica or Synchronize or RaiseLimits => OpenFlags.Write,
-            Read or Scan or ScanLocal or Track or FindOwner => OpenFlags.Read,
+            Read or Scan or ScanLocal or CatchUp or Track or FindOwner => OpenFlags.Read,
             GetStatus or IterationInitialize when rules.ModeChecksB2 => OpenFlags.Read,
             SetRetention when rules.ModeChecksB2 => OpenFlags.Write,
             _ => OpenFlags.None,

@@ -42,6 +42,9 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
     /// <summary>The agent has said so: a further order to track that fails takes nothing away.</summary>
     public bool IsTrackConfirmed { get; private set; }
 
+    /// <summary>See <see cref="SessionProtocol.CatchUpTo.Position"/>.</summary>
+    public long ToldPosition { get; set; }
+
     public HashSet<ulong> Iterations { get; } = [];
 
     /// <param name="isCatchingUp">Until it is confirmed the client is told nothing: the answer has all that came up to it.</param>
@@ -49,7 +52,11 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
 
     public void ConfirmTracking() => (IsTrackConfirmed, _isCatchingUp) = (IsTracking, false);
 
-    public void StopTracking() => (IsTracking, IsTrackConfirmed, _credit, _gapPosition, _isCatchingUp) = (false, false, 0, null, false);
+    public void StopTracking()
+    {
+        (IsTracking, IsTrackConfirmed, _credit, _gapPosition, _isCatchingUp) = (false, false, 0, null, false);
+        ToldPosition = 0;
+    }
 
     /// <summary>
     /// The event to tell, its bytes reserved; a gap where there is no room for them; null when the client has not confirmed enough: then one
@@ -63,6 +70,7 @@ internal sealed class OpenHandle(ulong id, CheckpointName name, CheckpointProtoc
         var isEmpty = update is { Changes.Count: 0, IsUnlisted: false } && messages.Count == 0 && announcing is null;
         if (_isCatchingUp || (isOwn && !WantsOwnUpdates) || isEmpty)
             return null;
+        ToldPosition = Math.Max(ToldPosition, position);
         if (_credit == 0 || _gapPosition is not null)
         {
             _gapPosition = position;

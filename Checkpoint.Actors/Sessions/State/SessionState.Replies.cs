@@ -166,7 +166,7 @@ public sealed partial class SessionState
     /// <summary>What took effect is told although the handle was closed meanwhile; what needs it to go on is not.</summary>
     private bool IsHandleOpen(PendingRequest pending) => pending.Command switch
     {
-        Close or Track or IterationInitialize => _handles.ContainsKey(pending.Handle!.Id),
+        Close or Track or CatchUp or IterationInitialize => _handles.ContainsKey(pending.Handle!.Id),
         IterationNext => _iterations.ContainsKey(pending.Iteration!.Id),
         _ => true,
     };
@@ -206,7 +206,14 @@ public sealed partial class SessionState
                 var created = pending.Command is Change { Op: ContentOp.CreateSection create }
                     ? new SectionCreated(isGenerated ? answer.Result.GeneratedId : create.Id)
                     : null;
-                Finish(pending, AisStatus.Ok, null, effects, body: created);
+                Result? body = pending.Command is Commit ? new Committed(answer.Sequence, created?.Id ?? default) : created;
+                Finish(pending, AisStatus.Ok, null, effects, body: body);
+                break;
+            case ReplicaAgentProtocol.QueryAnswer { Result: ReplicaAgentProtocol.CaughtUp caughtUp }:
+                if (CheckTracked(pending.Command, pending.Handle) is { } ended)
+                    Finish(pending, ended.Status, ended.Reason, effects);
+                else
+                    Finish(pending, AisStatus.Ok, null, effects, body: new CatchUpTo(pending.Handle!.ToldPosition, caughtUp.IsUnlinked));
                 break;
             case ReplicaAgentProtocol.QueryAnswer { Result: QueryResult.Read read }:
                 Finish(pending, AisStatus.Ok, null, effects, body: new Data(read.Data)); // Its bytes are counted until the link has sent them.
@@ -225,6 +232,7 @@ public sealed partial class SessionState
                 CompleteNext(pending, described.Descriptors, now, effects);
                 break;
             case ReplicaAgentProtocol.Tracked tracked:
+                pending.Handle!.ToldPosition = tracked.Position;
                 var missed = new Tracked(tracked.Position, tracked.Missed);
                 var hasRoom = room.Answers.TryReserve(SessionRoom.BytesOf(new Answer(pending.RequestId, AisStatus.Ok, Body: missed)));
                 Finish(pending, AisStatus.Ok, null, effects, body: hasRoom ? missed : missed with { Missed = null });

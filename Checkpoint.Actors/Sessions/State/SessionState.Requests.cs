@@ -25,7 +25,7 @@ public sealed partial class SessionState
             return;
         }
 
-        if ((ArgumentChecks.Check(command, request.Budget, rules) ?? CheckOwnFlags(command)) is { } wrong)
+        if ((ArgumentChecks.Check(command, request.Budget, rules) ?? CheckProtocol(command)) is { } wrong)
         {
             Refuse(request.Id, wrong, call, effects);
             return;
@@ -38,6 +38,7 @@ public sealed partial class SessionState
                 ? null
                 : HandleChecks.Check(command, request.Budget, handle.Opener.Flags, AttributesOf(handle), rules);
         refusal ??= ActiveNamesChecks.Check(command, NameOf(command) ?? handle?.Name) ?? CheckQuotas(command, handle) ?? CheckOwned(command, handle);
+        refusal ??= CheckTracked(command, handle);
         if (refusal is not null)
         {
             if (refusal.Needed is { } needed)
@@ -87,18 +88,23 @@ public sealed partial class SessionState
             Ask(pending, now, effects);
     }
 
-    private Refusal? CheckOwnFlags(Command command)
+    private Refusal? CheckProtocol(Command command)
     {
+        if (command is Commit or LookupLocal or CatchUp)
+            return Require(ProtocolFor.Standbys, "a leader's writes, positions of writes and a follower's questions");
         var flags = (command as Open)?.Flags ?? (command as Attach)?.Flags ?? OpenFlags.None;
-        if ((flags & OwnOpenFlags.All) == 0)
-            return null;
-        return ClusterProtocol() switch
-        {
-            0 => new Refusal(AisStatus.TryAgain, $"{host} has no view yet"),
-            < ProtocolFor.RetentionFlags => new Refusal(AisStatus.NotSupported, $"open flags {(uint)flags} need 'checkpoint upgrade'"),
-            _ => null,
-        };
+        return (flags & OwnOpenFlags.All) == 0 ? null : Require(ProtocolFor.RetentionFlags, $"open flags {(uint)flags}");
     }
+
+    private Refusal? Require(int protocol, string features) => ClusterProtocol() switch
+    {
+        0 => new Refusal(AisStatus.TryAgain, $"{host} has no view yet"),
+        var present when present < protocol => new Refusal(AisStatus.NotSupported, $"{features} need 'checkpoint upgrade'"),
+        _ => null,
+    };
+
+    private static Refusal? CheckTracked(Command command, OpenHandle? handle) =>
+        command is CatchUp && !handle!.IsTrackConfirmed ? new Refusal(AisStatus.TryAgain, "the handle's changes are not tracked") : null;
 
     private CreationAttributes AttributesOf(OpenHandle handle) => RaisedAttributes(handle.Incarnation) ?? handle.Attributes;
 
@@ -212,11 +218,15 @@ public sealed partial class SessionState
                 Past = rules.PastExpiration,
                 WantsPrimary = WantsPrimary,
                 NeedsNoActive = rules.CreatesWithoutActive && change.Op is ContentOp.CreateSection,
+                Term = (change as Commit)?.Term,
+                WantsSequence = change is Commit,
             }),
             ReadSection read => Query(pending, new QueryBody.ReadSection(read.Section, read.Size)),
             Lookup lookup => Query(pending, new QueryBody.Lookup(lookup.Elements)),
             Scan scan => Query(pending, new QueryBody.Scan(scan.Cursor)),
             ScanLocal scan => Query(pending, new ReplicaAgentProtocol.ScanLocal(scan.Cursor)),
+            LookupLocal lookup => Query(pending, new ReplicaAgentProtocol.LookupLocal(lookup.Elements)),
+            CatchUp => Query(pending, new ReplicaAgentProtocol.CatchUp()),
             Read read => Query(pending, new QueryBody.Read(read.Elements)),
             GetStatus => Query(pending, new QueryBody.Describe()),
             FindOwner find => Query(pending, new QueryBody.FindOwner(find.Section)),
@@ -268,6 +278,7 @@ public sealed partial class SessionState
             Read read => read.Handle,
             Scan scan => scan.Handle,
             ScanLocal scan => scan.Handle,
+            CatchUp catchUp => catchUp.Handle,
             Close close => close.Handle,
             SetRetention set => set.Handle,
             RaiseLimits raise => raise.Handle,

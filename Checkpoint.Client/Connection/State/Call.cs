@@ -27,7 +27,8 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
     /// <summary>It may be asked again when nobody knows what became of it.</summary>
     public bool ChangesNothing { get; } =
         command is SessionProtocol.Read or SessionProtocol.GetStatus or SessionProtocol.ListCheckpoints or SessionProtocol.ShowCheckpoint
-            or SessionProtocol.CompareReplicas or SessionProtocol.GetMembers or SessionProtocol.ReadStale;
+            or SessionProtocol.CompareReplicas or SessionProtocol.GetMembers or SessionProtocol.ReadStale or SessionProtocol.GetNodeHosts
+            or SessionProtocol.Scan or SessionProtocol.ScanLocal or SessionProtocol.CatchUp;
 
     public long Deadline { get; } = deadline;
 

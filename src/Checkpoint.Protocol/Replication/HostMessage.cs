@@ -241,10 +241,20 @@ public abstract record HostMessage(long View)
 
         /// <summary>Its place among the unanswered changes of its session.</summary>
         internal ChangeWindow? Window { get; init; }
+
+        /// <summary>It is ordered only during this term. This needs <see cref="ProtocolFor.Standbys"/>.</summary>
+        internal Term? Term { get; init; }
+
+        /// <summary>Its answer is to name its sequence. This needs <see cref="ProtocolFor.Standbys"/>.</summary>
+        internal bool WantsSequence { get; init; }
     }
 
     /// <param name="WasMoved">Not executed, and never will be under this id: another host orders now.</param>
-    public sealed record ChangeAnswer(long View, ulong Id, bool WasMoved, ContentResult Result) : HostMessage(View);
+    public sealed record ChangeAnswer(long View, ulong Id, bool WasMoved, ContentResult Result) : HostMessage(View)
+    {
+        /// <summary>Of the update that the change became, if it has asked for that; else 0.</summary>
+        internal long Sequence { get; init; }
+    }
 
     /// <summary>What became of changes that were sent to the receiver, and have no answer? Answered by <see cref="Fates"/>.</summary>
     public sealed record Inquire(long View, IReadOnlyList<ChangeKey> Changes) : HostMessage(View);

@@ -8,6 +8,11 @@ public static partial class HostMessageCodec
     /// <summary>Shares its byte with <see cref="PastExpiration"/>.</summary>
     private const byte NeedsNoActiveBit = 4;
     private const byte WindowBit = 8;
+    private const byte TermBit = 16;
+    private const byte WantsSequenceBit = 32;
+
+    private const byte WasMovedBit = 1;
+    private const byte SequenceBit = 2;
 
     private static bool WriteRequest(WireWriter to, HostMessage message)
     {
@@ -21,18 +26,21 @@ public static partial class HostMessageCodec
                 to.U64(change.Number);
                 to.U64(change.Handle);
                 to.I64(change.Deadline);
-                to.U8((byte)((byte)change.Past | (change.NeedsNoActive ? NeedsNoActiveBit : 0) | (change.Window is null ? 0 : WindowBit)));
+                to.U8(RulesOf(change));
                 if (change.Window is { } window)
                 {
                     to.U64(window.Previous);
                     to.U64(window.Oldest);
                 }
 
+                change.Term?.Write(to);
                 ContentOpCodec.Write(to, change.Op);
                 return true;
             case ChangeAnswer answer:
                 to.U64(answer.Id);
-                to.Bool(answer.WasMoved);
+                to.U8((byte)((answer.WasMoved ? WasMovedBit : 0) | (answer.Sequence == 0 ? 0 : SequenceBit)));
+                if (answer.Sequence != 0)
+                    to.I64(answer.Sequence);
                 to.Result(answer.Result);
                 return true;
             case Inquire inquire:
@@ -80,7 +88,7 @@ public static partial class HostMessageCodec
     private static HostMessage? ReadRequest(Kind kind, long view, ref WireReader from) => kind switch
     {
         Kind.Change => ReadChange(view, ref from),
-        Kind.ChangeAnswer => new ChangeAnswer(view, from.U64(), from.Bool(), from.Result()),
+        Kind.ChangeAnswer => ReadChangeAnswer(view, ref from),
         Kind.Inquire => new Inquire(view, from.List(48, static (ref from) => ReadKey(ref from))),
         Kind.Fates => new Fates(view, from.List(9, static (ref from) => new ChangeFate(from.U64(), ReadFate(ref from)))),
         Kind.Query => new Query(view, from.Incarnation(), from.U64(), ReadRemaining(ref from), QueryCodec.ReadBody(ref from)),
@@ -91,18 +99,39 @@ public static partial class HostMessageCodec
         _ => null,
     };
 
+    private static byte RulesOf(Change change) => (byte)(
+        (byte)change.Past
+        | (change.NeedsNoActive ? NeedsNoActiveBit : 0)
+        | (change.Window is null ? 0 : WindowBit)
+        | (change.Term is null ? 0 : TermBit)
+        | (change.WantsSequence ? WantsSequenceBit : 0));
+
+    private static ChangeAnswer ReadChangeAnswer(long view, ref WireReader from)
+    {
+        var (id, flags) = (from.U64(), from.U8());
+        if (flags > (WasMovedBit | SequenceBit))
+            throw new WireFormatException($"{flags} has a bit that is no flag of an answer");
+        var sequence = (flags & SequenceBit) == 0 ? 0 : from.I64();
+        if ((flags & SequenceBit) != 0 && sequence <= 0)
+            throw new WireFormatException($"{sequence} is no sequence of an update");
+        return new ChangeAnswer(view, id, (flags & WasMovedBit) != 0, from.Result()) { Sequence = sequence };
+    }
+
     private static Change ReadChange(long view, ref WireReader from)
     {
         const byte Past = (byte)(PastExpiration.IsForEverAtCreate | PastExpiration.IsRefusedAtSet);
         var (incarnation, tenure, id, session) = (from.Incarnation(), from.I64(), from.U64(), from.Session());
         var (number, handle, deadline, rules) = (from.U64(), from.U64(), from.I64(), from.U8());
-        if ((rules & ~(Past | NeedsNoActiveBit | WindowBit)) != 0)
+        if ((rules & ~(Past | NeedsNoActiveBit | WindowBit | TermBit | WantsSequenceBit)) != 0)
             throw new WireFormatException($"{rules} has a bit that is no rule of a change");
         ChangeWindow? window = (rules & WindowBit) == 0 ? null : new(from.U64(), from.U64());
+        var term = (rules & TermBit) == 0 ? null : Term.Read(ref from);
         return new Change(view, incarnation, tenure, id, session, number, handle, deadline, (PastExpiration)(rules & Past), ContentOpCodec.Read(ref from))
         {
             NeedsNoActive = (rules & NeedsNoActiveBit) != 0,
             Window = window,
+            Term = term,
+            WantsSequence = (rules & WantsSequenceBit) != 0,
         };
     }
 

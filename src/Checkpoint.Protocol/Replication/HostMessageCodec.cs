@@ -79,7 +79,7 @@ public static partial class HostMessageCodec
         {
             Append append => append.Entries.Sum(EstimateBytes),
             Fetched fetched => fetched.Entries.Sum(EstimateBytes),
-            Change change => EstimateBytes(change.Op),
+            Change change => EstimateBytes(change.Op) + (change.Term?.Leadership.Length ?? 0),
             QueryAnswer { Result: QueryResult.Read read } => read.Data.Sum(part => 4L + Copied(part.Length)),
             FillPiece fill => Copied(fill.Piece.Length),
             IdleSnapshots batch => batch.Snapshots.Sum(snapshot => snapshot.WireBytes),

@@ -12,6 +12,9 @@ internal static class CommandCodec
 
     private const byte ChangeTag = 8;
     private const byte LookupTag = 18;
+    private const byte CommitTag = 25;
+    private const byte LookupLocalTag = 26;
+    private const byte CatchUpTag = 27;
     public const byte ReadTag = 9;
     public const byte ReadSectionTag = 16;
 
@@ -19,6 +22,12 @@ internal static class CommandCodec
     {
         switch (command)
         {
+            case Commit commit:
+                WriteHandle(to, CommitTag, commit.Handle);
+                to.Bool(commit.Term is not null);
+                commit.Term?.Write(to);
+                ContentOpCodec.Write(to, commit.Op);
+                break;
             case Change change:
                 WriteHandle(to, ChangeTag, change.Handle);
                 ContentOpCodec.Write(to, change.Op);
@@ -34,7 +43,7 @@ internal static class CommandCodec
                 to.U32(scan.Cursor);
                 break;
             case Read read:
-                WriteHandle(to, read is Lookup ? LookupTag : ReadTag, read.Handle);
+                WriteHandle(to, read switch { Lookup => LookupTag, LookupLocal => LookupLocalTag, _ => ReadTag }, read.Handle);
                 ReadCodec.WriteElements(to, read.Elements);
                 break;
             case Synchronize synchronize:
@@ -57,6 +66,9 @@ internal static class CommandCodec
             case ScanLocal scan:
                 WriteHandle(to, 23, scan.Handle);
                 to.U32(scan.Cursor);
+                break;
+            case CatchUp catchUp:
+                WriteHandle(to, CatchUpTag, catchUp.Handle);
                 break;
             case TrackAndCompare track:
                 WriteHandle(to, 22, track.Handle);
@@ -109,6 +121,9 @@ internal static class CommandCodec
             22 => new TrackAndCompare(from.U64()),
             23 => new ScanLocal(from.U64(), from.U32()),
             24 => new ReportMissedChanges(from.Name(), (MissedChangesCause)from.U8()),
+            CommitTag => ReadCommit(ref from),
+            LookupLocalTag => new LookupLocal(from.U64(), ReadCodec.ReadElements(ref from)),
+            CatchUpTag => new CatchUp(from.U64()),
             32 => new GetNodeStatus(),
             33 => new ListCheckpoints(),
             34 => new ShowCheckpoint(from.Name()),
@@ -140,6 +155,13 @@ internal static class CommandCodec
             60 => MirrorCodec.ReadCommand(ref from),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
+    }
+
+    private static Commit ReadCommit(ref WireReader from)
+    {
+        var handle = from.U64();
+        var term = from.Bool() ? Term.Read(ref from) : null;
+        return new Commit(handle, ContentOpCodec.Read(ref from), term);
     }
 
     private static void WriteManagement(WireWriter to, Command command)

@@ -65,6 +65,16 @@ internal static class ResultCodec
                 to.Raw(stale.Head.ToArray());
                 to.Data(stale.Bytes);
                 break;
+            case Committed committed:
+                to.U8(10);
+                to.I64(committed.Position);
+                to.Section(committed.Id);
+                break;
+            case CatchUpTo target:
+                to.U8(11);
+                to.I64(target.Position);
+                to.Bool(target.IsUnlinked);
+                break;
             default:
                 AdministrationCodec.Write(to, result);
                 break;
@@ -86,6 +96,8 @@ internal static class ResultCodec
             7 => new SectionOwned(from.Owner(), from.Bool(), from.I64()),
             8 => new Tracked(from.I64(), from.Remaining > 0 ? SectionCodec.ReadMissed(ref from) : null),
             9 => new StaleSection(from.Incarnation(), SectionHead.Read(from.Raw(SectionHead.SizeBytes).Span), from.Bytes()),
+            10 => new Committed(from.I64(), from.Section()),
+            11 => new CatchUpTo(from.I64(), from.Bool()),
             32 => AdministrationCodec.ReadNodeStatus(ref from),
             33 => AdministrationCodec.ReadList(ref from),
             34 => AdministrationCodec.ReadDetail(ref from),

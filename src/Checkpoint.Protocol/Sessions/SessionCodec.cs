@@ -183,6 +183,8 @@ public static class SessionCodec
     {
         var size = message switch
         {
+            SessionProtocol.Request { Command: SessionProtocol.Commit { Term: { } term } commit } =>
+                (long)ContentOpCodec.SizeHint(commit.Op) + term.Leadership.Length,
             SessionProtocol.Request { Command: SessionProtocol.Change change } => ContentOpCodec.SizeHint(change.Op),
             SessionProtocol.Request { Command: SessionProtocol.Read read } => ReadCodec.SizeHint(read.Elements),
             SessionProtocol.Request { Command: SessionProtocol.Open open } => open.Name.Bytes.Length,
@@ -203,6 +205,7 @@ public static class SessionCodec
         SessionProtocol.Data data => data.Buffers.Sum(buffer => 4L + buffer.Length),
         SessionProtocol.Sections sections => sections.Descriptors.Sum(descriptor => 27L + descriptor.Id.Length),
         SessionProtocol.SectionCreated created => created.Id.Length,
+        SessionProtocol.Committed committed => committed.Id.Length,
         SessionProtocol.Tracked { Missed: { } missed } => missed.Sum(one => 27L + one.Change.Id.Length),
         SessionProtocol.Report report => AdministrationCodec.SizeOf(report),
         _ => 0,

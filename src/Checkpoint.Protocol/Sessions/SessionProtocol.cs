@@ -171,7 +171,14 @@ public static class SessionProtocol
     public sealed record GetStatus(ulong Handle) : Command;
 
     /// <summary>Every change of content. Ok with <see cref="SectionCreated"/> after a create, else without a body.</summary>
-    public sealed record Change(ulong Handle, ContentOp Op) : Command;
+    public record Change(ulong Handle, ContentOp Op) : Command;
+
+    /// <summary>
+    /// A change that is Ok with <see cref="Committed"/>. With a term it gets ACCESS once that has ended, and BAD_OPERATION if the
+    /// checkpoint is unlinked. For a synchronous checkpoint an empty transaction is a barrier: it is answered only when all that was
+    /// ordered before it is committed.
+    /// </summary>
+    internal sealed record Commit(ulong Handle, ContentOp Op, Term? Term) : Change(Handle, Op);
 
     /// <summary>Ok with <see cref="Data"/>.</summary>
     public record Read(ulong Handle, IReadOnlyList<ReadElement> Elements) : Command;
@@ -225,6 +232,14 @@ public static class SessionProtocol
 
     /// <summary>As <see cref="Scan"/>, of what is committed at the answering host. It needs no active replica, and no linked name.</summary>
     internal sealed record ScanLocal(ulong Handle, uint Cursor) : Command;
+
+    /// <summary>As <see cref="Lookup"/>, of the state that <see cref="ScanLocal"/> lists.</summary>
+    internal sealed record LookupLocal(ulong Handle, IReadOnlyList<ReadElement> Elements) : Read(Handle, Elements);
+
+    /// <summary>
+    /// Waits until the answering host has applied its whole log. Ok with <see cref="CatchUpTo"/>; TRY_AGAIN unless the handle is tracked.
+    /// </summary>
+    internal sealed record CatchUp(ulong Handle) : Command;
 
     /// <summary>A C program misses callbacks and cannot learn of it, so the host tells the operator. Ok without a body.</summary>
     internal sealed record ReportMissedChanges(CheckpointName Name, MissedChangesCause Cause) : Command;
@@ -376,6 +391,16 @@ public static class SessionProtocol
     public sealed record Status(CheckpointDescriptor Descriptor) : Result;
 
     public sealed record SectionCreated(SectionId Id) : Result;
+
+    /// <param name="Position">The sequence of the update; 0 if nothing was ordered.</param>
+    /// <param name="Id">After a create, as in <see cref="SectionCreated"/>.</param>
+    internal sealed record Committed(long Position, SectionId Id) : Result;
+
+    /// <param name="Position">
+    /// Of the last <see cref="Changed"/> or <see cref="Gap"/> that the session has sent or owes for the handle, or else of its
+    /// <see cref="Tracked"/>. A client that has got so far knows of every update that was committed before it asked.
+    /// </param>
+    internal sealed record CatchUpTo(long Position, bool IsUnlinked) : Result;
 
     /// <summary>One buffer an element, all of one sequence.</summary>
     public sealed record Data(IReadOnlyList<ReadOnlyMemory<byte>> Buffers) : Result;

@@ -32,4 +32,7 @@ public static class ProtocolFor
 
     /// <summary>The record of the checkpoints that a promotion has moved, and the questions about writes and deletions.</summary>
     internal const int MovedCheckpoints = 11;
+
+    /// <summary>Writes that carry a leader's term or ask for their position, and a follower's questions to its own host.</summary>
+    internal const int Standbys = 11;
 }
