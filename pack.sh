@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Makes the NuGet packages: Checkpoint.Client, for .NET programs, and the Checkpoint.Abstractions that it needs; Checkpoint.Testing, for their unit tests;
 # Checkpoint.Caching, for ASP.NET Core; Checkpoint.MemoryPack, objects by that serializer; Checkpoint.AkkaHosting, for applications with an actor system;
-# Checkpoint.Hosting, a host inside an application; Checkpoint.AspireHosting, for .NET Aspire; Checkpoint.Tool, the command line and a host as a dotnet tool.
+# Checkpoint.Hosting, a host inside an application; Checkpoint.TestKit, a cluster inside a test;
+# Checkpoint.AspireHosting, for .NET Aspire; Checkpoint.Tool, the command line and a host as a dotnet tool.
 #   ./pack.sh [--install] [--output FOLDER] [--version V] [--runtime RID]... [--host FOLDER] [--repository URL] [--last-release FOLDER]
 #   ./pack.sh --uninstall
 #     --install             installs the tool for this user, and copies the packages to the NuGet source "checkpoint", which it registers.
@@ -29,7 +30,7 @@ properties=()
 version=$(sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' Directory.Build.props)
 while [ $# -gt 0 ]; do
   case "$1" in
-    -h|--help) sed -n '2,16s/^# \{0,1\}//p' pack.sh; exit 0 ;;
+    -h|--help) sed -n '2,17s/^# \{0,1\}//p' pack.sh; exit 0 ;;
     --install) install=1; shift; continue ;;
     --uninstall) [ "$arguments" -eq 1 ] || fail "--uninstall takes no other option"; uninstall=1; shift; continue ;;
     --output|--version|--runtime|--host|--repository|--last-release) [ $# -ge 2 ] && [ -n "$2" ] || fail "$1 needs a value" ;;

@@ -20,14 +20,14 @@ public static class ActiveClient
     /// </param>
     /// <param name="cancel">Ends the waiting, and the work by its token.</param>
     /// <returns>What the work returned while this program was active.</returns>
-    /// <exception cref="ArgumentException">The name is empty or too long, or the client is none that <see cref="CheckpointClient"/> made.</exception>
+    /// <exception cref="ArgumentException">The name is empty or too long, or the client is a mock.</exception>
     /// <exception cref="CheckpointException">The service refuses for good, like ACCESS or NO_SPACE (4,096 names are active).</exception>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public static Task<T> RunAsActiveAsync<T>(
         this ICheckpointClient client, string name, Func<long, CancellationToken, Task<T>> work, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        var connected = client as CheckpointClient ?? throw new ArgumentException("not connected to a service", nameof(client));
+        var connected = client.UnwrapOrThrow();
         return new ActiveRole<T>(connected, ActiveNames.SectionOf(name), work).RunAsync(cancel);
     }
 

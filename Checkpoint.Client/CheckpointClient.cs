@@ -57,7 +57,14 @@ public sealed class CheckpointClient : ICheckpointClient
     public event EventHandler<ConnectionChangedEventArgs>? ConnectionChanged;
 
     /// <inheritdoc/>
-    public ConnectionStatus Status => _present.Status;
+    public ConnectionStatus Status
+    {
+        get
+        {
+            WrappedClients.OnStatusRead(this);
+            return _present.Status;
+        }
+    }
 
     /// <inheritdoc/>
     public string HostName => _present.HostName;
@@ -241,7 +248,7 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <summary>See <see cref="CheckpointClientOptions.OnWarning"/>.</summary>
     internal static void Warn(ICheckpointClient client, string warning)
     {
-        if (client is CheckpointClient { Options.OnWarning: { } handler })
+        if (client.Unwrap() is { Options.OnWarning: { } handler })
             handler(warning);
         else
             Console.Error.WriteLine($"checkpoint client: warning: {warning}");

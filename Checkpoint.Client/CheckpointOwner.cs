@@ -55,7 +55,7 @@ public static class CheckpointOwner
     {
         try
         {
-            // The public call would look at the retention a second time.
+            // The public call would look at the retention a second time. A wrapper gets it all the same, since it must see each open.
             return client is CheckpointClient own
                 ? await own.OpenExactlyAsync(name, wanted.ToCreationAttributes(), Access, cancel).ConfigureAwait(false)
                 : await client.OpenOrCreateAsync(name, wanted, Access, cancel).ConfigureAwait(false);

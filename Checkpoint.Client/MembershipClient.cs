@@ -10,7 +10,7 @@ public static class MembershipClient
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The present members, as this client's host knows them, by rising id.</summary>
-    /// <exception cref="ArgumentException">The client is not a <see cref="CheckpointClient"/>.</exception>
+    /// <exception cref="ArgumentException">The client is a mock.</exception>
     public static async ValueTask<IReadOnlyList<ClusterMember>> GetMembersAsync(this ICheckpointClient client, CancellationToken cancel = default) =>
         MembersOf(await CallsOf(client).CallAsync<SessionProtocol.Members>(new SessionProtocol.GetMembers(0), cancel).ConfigureAwait(false));
 
@@ -18,7 +18,7 @@ public static class MembershipClient
     /// Yields the present members, and then each change. It continues across failovers and outages; what happened during those may come as
     /// one change.
     /// </summary>
-    /// <exception cref="ArgumentException">The client is not a <see cref="CheckpointClient"/>.</exception>
+    /// <exception cref="ArgumentException">The client is a mock.</exception>
     /// <exception cref="CheckpointException">BAD_HANDLE: the client was disposed of.</exception>
     public static async IAsyncEnumerable<MembershipChange> MembershipChangesAsync(this ICheckpointClient client, [EnumeratorCancellation] CancellationToken cancel = default)
     {
@@ -40,7 +40,7 @@ public static class MembershipClient
         }
     }
 
-    private static CallDoor CallsOf(ICheckpointClient client) => (client as CheckpointClient ?? throw new ArgumentException("not connected to a service", nameof(client))).Calls;
+    private static CallDoor CallsOf(ICheckpointClient client) => client.UnwrapOrThrow("The list of members").Calls;
 
     private static ClusterMember[] MembersOf(SessionProtocol.Members members) => [.. members.Rows.Select(row => new ClusterMember(row, row.Id == members.Self))];
 }

@@ -19,7 +19,7 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
 
     private LimitSet Present => opened.Attributes.ToLimits().ToLimitSet();
 
-    public static TimeProvider ClockOf(ICheckpointClient client) => (client as CheckpointClient)?.Options.Clock ?? TimeProvider.System;
+    public static TimeProvider ClockOf(ICheckpointClient client) => client.Unwrap()?.Options.Clock ?? TimeProvider.System;
 
     /// <summary>Ends after the first attempt. If that throws, the checkpoint is closed.</summary>
     public async ValueTask<ICheckpoint> RunAsync(CancellationToken cancel)
@@ -120,7 +120,7 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
     /// <summary>The program has not asked for this raise, so it is told even if it has no log.</summary>
     private void TellFormerDefault(string change)
     {
-        var tell = (client as CheckpointClient)?.Raised ?? warn;
+        var tell = client.Unwrap()?.Raised ?? warn;
         tell($"Raised {change} for checkpoint '{opened.Name}', because one hour was the default of 0.9.");
     }
 
@@ -128,7 +128,7 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
         _limits.Above(Present).Select(limit => $"{limit.Name} from {limit.Other} to {limit.Value}");
 
     private void TellRaised(string changes) =>
-        (client as CheckpointClient)?.Raised?.Invoke($"Raised {changes} for checkpoint '{opened.Name}'.");
+        client.Unwrap()?.Raised?.Invoke($"Raised {changes} for checkpoint '{opened.Name}'.");
 
     private void WarnOf(CheckpointException refused, bool mayPass)
     {

@@ -13,7 +13,7 @@ public static class StaleReads
     /// <exception cref="CheckpointException">
     /// NOT_EXIST: the host's copy has no such checkpoint or section. LIBRARY: its replica is quarantined.
     /// </exception>
-    /// <exception cref="ArgumentException">The client is not a <see cref="CheckpointClient"/>.</exception>
+    /// <exception cref="ArgumentException">The client is a mock.</exception>
     public static async ValueTask<SectionContent> ReadStaleAsync(
         this ICheckpointClient client, CheckpointName name, SectionId id, CancellationToken cancel = default) =>
         ContentOf(await AskAsync(client, name, id, AisStatus.Ok, cancel).ConfigureAwait(false));
@@ -30,7 +30,7 @@ public static class StaleReads
         ICheckpointClient client, CheckpointName name, SectionId id, AisStatus expected, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(name);
-        var connected = client as CheckpointClient ?? throw new ArgumentException("not connected to a service", nameof(client));
+        var connected = client.UnwrapOrThrow("A stale read");
         return connected.Calls.TryCallAsync(new SessionProtocol.ReadStale(name, id), cancel, expected);
     }
 

@@ -13,7 +13,7 @@ public sealed class TestTimesTests
     public void Side_by_side()
     {
         Assert.Throws<TrueException>(() => HostCluster.WithShortTimes(1, lease: Second, detection: Second));
-        Assert.Throws<TrueException>(TestCluster.ShortTimes);
+        Assert.Throws<TrueException>(() => TestCluster.ShortTimes());
     }
 
     [Fact(DisplayName = "A test that runs alone gets a short lease")]

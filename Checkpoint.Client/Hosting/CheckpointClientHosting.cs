@@ -36,7 +36,8 @@ public static class CheckpointClientHosting
         builder.Services.AddSingleton(services => Create(services, Options.DefaultName));
         builder.Services.AddSingleton(services => services.GetRequiredService<ClientOwner>().Client);
         builder.Services.AddSingleton<ICheckpointClient>(services => services.GetRequiredService<CheckpointClient>());
-        builder.Services.AddSingleton<IHostedService>(services => new CheckpointClientService(services.GetRequiredService<CheckpointClient>, LogOf(services, Options.DefaultName)));
+        builder.Services.AddSingleton<IHostedService>(services =>
+            new CheckpointClientService(services.GetRequiredService<ICheckpointClient>, LogOf(services, Options.DefaultName)));
         return builder;
     }
 
@@ -50,7 +51,8 @@ public static class CheckpointClientHosting
         builder.Services.AddKeyedSingleton(key, (services, _) => Create(services, key));
         builder.Services.AddKeyedSingleton(key, (services, _) => services.GetRequiredKeyedService<ClientOwner>(key).Client);
         builder.Services.AddKeyedSingleton<ICheckpointClient>(key, (services, _) => services.GetRequiredKeyedService<CheckpointClient>(key));
-        builder.Services.AddSingleton<IHostedService>(services => new CheckpointClientService(() => services.GetRequiredKeyedService<CheckpointClient>(key), LogOf(services, key)));
+        builder.Services.AddSingleton<IHostedService>(services =>
+            new CheckpointClientService(() => services.GetRequiredKeyedService<ICheckpointClient>(key), LogOf(services, key)));
         return builder;
     }
 
@@ -79,7 +81,7 @@ public static class CheckpointClientHosting
     }
 
     /// <summary>
-    /// The health of the client that <c>AddCheckpointClient</c> has registered: healthy while a host serves it, degraded when none has for
+    /// The health of the registered <see cref="ICheckpointClient"/>: healthy while a host serves it, degraded when none has for
     /// 5 s, which is longer than a failover, and unhealthy when it is closed. A second check, of the same name with <c>-hosts</c> behind
     /// it,
     /// is degraded while hosts are missing from the cluster, and names them. The application works without them.
@@ -93,14 +95,14 @@ public static class CheckpointClientHosting
         name ??= key is null ? "checkpoint" : $"checkpoint-{key}";
 
         // The check remembers when the client was last served.
-        builder.Services.AddKeyedSingleton(name, (services, _) => new CheckpointHealthCheck(ClientOf(services)));
+        builder.Services.AddKeyedSingleton(name, (services, _) => CheckpointHealthCheck.Of(ClientOf(services)));
         return builder
             .Add(new HealthCheckRegistration(
-                name, services => services.GetRequiredKeyedService<CheckpointHealthCheck>(name), failureStatus: null, tags))
+                name, services => services.GetRequiredKeyedService<IHealthCheck>(name), failureStatus: null, tags))
             .Add(new HealthCheckRegistration($"{name}-hosts", services => new MissingHostsCheck(ClientOf(services)), failureStatus: null, tags: null));
 
-        CheckpointClient ClientOf(IServiceProvider services) =>
-            key is null ? services.GetRequiredService<CheckpointClient>() : services.GetRequiredKeyedService<CheckpointClient>(key);
+        ICheckpointClient ClientOf(IServiceProvider services) =>
+            key is null ? services.GetRequiredService<ICheckpointClient>() : services.GetRequiredKeyedService<ICheckpointClient>(key);
     }
 
     private static OwnerStart StartOf(IServiceProvider services, CheckpointName name, string? key) => new(

@@ -4,11 +4,12 @@ namespace Checkpoint.Client;
 
 /// <summary>Makes the client at the application's start. <see cref="ClientOwner"/> ends it.</summary>
 /// <param name="client">Makes it. Not before the start, so that wrong options are told together with those of the application's other parts.</param>
-internal sealed class CheckpointClientService(Func<CheckpointClient> client, ConnectionLog log) : IHostedService
+internal sealed class CheckpointClientService(Func<ICheckpointClient> client, ConnectionLog log) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        var made = client();
+        if (client().Unwrap() is not { } made)
+            return Task.CompletedTask;
         if (made.Options is { IsLocal: true } and ({ ContactPoints.Count: > 0 } or { Tls: not null }))
             log.UnusedOptions();
         _ = AwaitFirstHostAsync(made);

@@ -30,6 +30,9 @@ internal sealed class CheckpointHealthCheck(CheckpointClient client) : IHealthCh
 
     private TimeProvider Clock => client.Calls.Clock;
 
+    public static IHealthCheck Of(ICheckpointClient client) =>
+        client.Unwrap() is { } own ? new CheckpointHealthCheck(own) : new StatusCheck(client);
+
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         while (true)
@@ -78,5 +81,17 @@ internal sealed class CheckpointHealthCheck(CheckpointClient client) : IHealthCh
                 return HealthCheckResult.Degraded(trouble);
             return Clock.GetElapsedTime(servedAt) < FailoverMax ? HealthCheckResult.Healthy($"it may be a failover: {trouble}") : null;
         }
+    }
+
+    /// <summary>A mock has no host that could be asked, so its status alone decides.</summary>
+    private sealed class StatusCheck(ICheckpointClient mock) : IHealthCheck
+    {
+        public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
+            Task.FromResult(mock.Status switch
+            {
+                ConnectionStatus.Connected => HealthCheckResult.Healthy($"{mock.HostName} serves this client"),
+                ConnectionStatus.Closed => new HealthCheckResult(context.Registration.FailureStatus, "the client is closed"),
+                _ => HealthCheckResult.Degraded("it looks for a host"),
+            });
     }
 }

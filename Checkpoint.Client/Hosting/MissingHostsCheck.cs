@@ -6,14 +6,16 @@ namespace Checkpoint.Client;
 /// <summary>
 /// Whether the cluster has all the hosts that it had, as the one that serves this client knows it. The application works without them, with fewer copies of everything.
 /// </summary>
-internal sealed class MissingHostsCheck(CheckpointClient client) : IHealthCheck
+internal sealed class MissingHostsCheck(ICheckpointClient registered) : IHealthCheck
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
-        if (client.Status != ConnectionStatus.Connected)
+        if (registered.Status != ConnectionStatus.Connected)
             return HealthCheckResult.Degraded("there is no host that could be asked");
+        if (registered.Unwrap() is not { } client)
+            return HealthCheckResult.Healthy("this service has no hosts");
         var question = client.Calls.Make(new SessionProtocol.GetNodeMissing(), Patience, expected: AisStatus.NotSupported);
         var answer = await client.Calls.RunAsync(question, cancellationToken).ConfigureAwait(false);
         return answer switch

@@ -8,7 +8,8 @@ namespace Checkpoint.Host.Lifecycle;
 /// <summary>Keeps an embedded host off the thread pool, which the application may block for longer than a lease lasts.</summary>
 public static class EmbeddedHost
 {
-    private static readonly Config Threads = ConfigurationFactory.ParseString($"""
+    /// <summary>Gives actors and connections threads of their own.</summary>
+    public static readonly Config Threads = ConfigurationFactory.ParseString($"""
         {WorkerExecutor.Hocon}
         akka.actor.default-dispatcher.own-threads = on
         checkpoint-session-dispatcher.own-threads = on

@@ -9,7 +9,7 @@ namespace Checkpoint.Tests.Client;
 
 /// <summary>The .NET client against real hosts in this process, over real remoting, over their local sockets and over TCP.</summary>
 [Trait("Category", "Long")]
-public sealed class ClientOnClusterSpecs : IDisposable
+public sealed class ClientOnClusterSpecs
 {
     private static readonly TimeSpan Patience = TestCluster.Patience;
     private static readonly CheckpointAttributes Attributes = new()
@@ -17,22 +17,19 @@ public sealed class ClientOnClusterSpecs : IDisposable
         Retention = TimeSpan.FromMinutes(10), MaxSections = 100, MaxSectionSize = 1 << 24, MaxSectionIdSize = 64, CheckpointSize = 1 << 22,
     };
 
-    private readonly TestGateways _gateways = new();
-
-    public void Dispose() => _gateways.Dispose();
-
     [Theory(DisplayName = "A client does everything that the door offers, with data above a frame, and sees what another client wrote through another host")]
     [InlineData(ClientTransport.Akka)]
     [InlineData(ClientTransport.Auto)]
     public async Task Whole_surface(ClientTransport transport)
     {
-        await using var cluster = await TestCluster.StartAsync(3, transport == ClientTransport.Akka ? null : _gateways);
+        await using var cluster = await TestCluster.StartAsync(3);
         var join = TimeSpan.FromSeconds(10); // A client gives up on a slow gateway within this time, and stays with Akka.
         await using var one = await CheckpointClient.ConnectAsync(Options(transport, cluster.Hosts[0]) with { JoinTimeout = join });
         await using var two = await CheckpointClient.ConnectAsync(Options(transport, cluster.Hosts[1]) with { JoinTimeout = join });
         await Eventually.TrueAsync(
             "each client keeps one connection, however many of its attempts to join were answered",
-            () => Task.FromResult(_gateways.ClientCount == (transport == ClientTransport.Akka ? 0 : 2)));
+            () => Task.FromResult(
+                cluster.Hosts.Sum(host => host.Current.Gateway!.ClientCount) == (transport == ClientTransport.Akka ? 0 : 2)));
         var name = new CheckpointName("safCkpt=surface");
         Assert.Null(await two.TryOpenAsync(name));
         await using var writer = await one.OpenOrCreateAsync(name, Attributes);
@@ -76,7 +73,7 @@ public sealed class ClientOnClusterSpecs : IDisposable
     [InlineData(ClientTransport.Auto)]
     public async Task Ephemeral(ClientTransport transport)
     {
-        await using var cluster = await TestCluster.StartAsync(3, transport == ClientTransport.Akka ? null : _gateways);
+        await using var cluster = await TestCluster.StartAsync(3);
         await using var client = await CheckpointClient.ConnectAsync(Options(transport, [.. cluster.Hosts]));
         await using var handle = await client.OpenOrCreateAsync("safCkpt=services", Attributes);
         await using var changes = await handle.ChangesAsync();
@@ -115,7 +112,7 @@ public sealed class ClientOnClusterSpecs : IDisposable
     [InlineData(ClientTransport.Tcp)]
     public async Task Host_dies(ClientTransport transport)
     {
-        await using var cluster = await TestCluster.StartAsync(3, transport == ClientTransport.Akka ? null : _gateways);
+        await using var cluster = await TestCluster.StartAsync(3);
         await using var client = await CheckpointClient.ConnectAsync(Options(transport, [.. cluster.Hosts]));
         await using var watcher = await CheckpointClient.ConnectAsync(Options(transport, [.. cluster.Hosts.Where(host => host.Name != client.HostName)]));
         var name = new CheckpointName("safCkpt=failover");
@@ -159,7 +156,7 @@ public sealed class ClientOnClusterSpecs : IDisposable
     [InlineData(ClientTransport.Auto)]
     public async Task Host_leaves(ClientTransport transport)
     {
-        await using var cluster = await TestCluster.StartAsync(3, transport == ClientTransport.Akka ? null : _gateways);
+        await using var cluster = await TestCluster.StartAsync(3);
         await using var client = await CheckpointClient.ConnectAsync(Options(transport, [.. cluster.Hosts]));
         await using var handle = await client.OpenOrCreateAsync(new CheckpointName("safCkpt=leave"), Attributes);
         var section = await handle.CreateSectionAsync(new SectionId("n"), new byte[8]);
@@ -186,14 +183,13 @@ public sealed class ClientOnClusterSpecs : IDisposable
         Assert.Equal(written, BitConverter.ToInt64((await handle.ReadAsync(section)).Span));
     }
 
-    private static CheckpointClientOptions Options(ClientTransport transport, params TestHost[] hosts) => new()
-    {
-        Transport = transport,
-        ContactPoints = [.. hosts.Select(host => $"127.0.0.1:{host.Address.Port}")],
-        CallTimeout = TimeSpan.FromSeconds(30),
-        // The hosts of a TestCluster carry the failure injector in their addresses.
-        Hocon = "akka.remote.checkpoint-tcp.applied-adapters = [\"trttl\"]",
-    };
+    private static CheckpointClientOptions Options(ClientTransport transport, params TestHost[] hosts) =>
+        hosts[0].Cluster.ClientOptions with
+        {
+            Transport = transport,
+            ContactPoints = [.. hosts.Select(host => $"127.0.0.1:{host.Address.Port}")],
+            CallTimeout = TimeSpan.FromSeconds(30),
+        };
 
     /// <summary>The handle's own changes are told only when it was away.</summary>
     private static async Task<(SectionChangeKind?, SectionId)> MissedAsync(ICheckpoint handle, CancellationToken cancel)

@@ -16,6 +16,11 @@ internal sealed record Consumer(string Name, string[] Packages, bool IsWeb)
             await using var service = new FakeCheckpointService();
             await Shared.ListAsync(await service.ConnectAsync());
             """,
+        ["TestKit"] = """
+            await using var cluster = await Checkpoint.Testing.TestCluster.StartAsync(1);
+            await using var client = await Checkpoint.Client.CheckpointClient.ConnectAsync(cluster.ConnectionString);
+            await Shared.ListAsync(client);
+            """,
         ["Hosting"] = """
             await using var host = await CheckpointHost.StartAsync();
             await using var client = await Checkpoint.Client.CheckpointClient.ConnectAsync(host.ClientOptions);

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Checkpoint.Actors.Sessions;
+using Checkpoint.Host.Configuration;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Protocol;
 using static Checkpoint.Protocol.SessionProtocol;
@@ -11,27 +12,29 @@ public sealed class DirectAnswersSpec : IAsyncLifetime
 {
     private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 0, 0, 1000, 1 << 20, 32);
 
-    private readonly TestGateways _gateways = new();
+    private GatewayServer _withSessionsOnly = null!;
     private TestCluster _cluster = null!;
 
     public async Task InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(1);
-        _gateways.Start("direct", _cluster.Hosts[0]);
-        _gateways.Start("asked", _cluster.Hosts[0], answersDirectly: false);
+        var host = _cluster.Hosts[0];
+        var options = new GatewayOptions { SocketPath = _cluster.PathOf("asked"), ClientsMax = 8, HandshakeTimeout = TestCluster.Patience };
+        _withSessionsOnly = GatewayServer.Start(
+            options, SessionOptions.Defaults, host.Node.Services.Sessions, machine: null, TimeProvider.System, host.System);
     }
 
     public async Task DisposeAsync()
     {
-        _gateways.Dispose();
+        _withSessionsOnly.Dispose();
         await _cluster.DisposeAsync();
     }
 
     [Fact(DisplayName = "Both ways answer every read and write with the same bytes on the socket: data, refusals, closed handles, in the order of the requests")]
     public void Same_bytes()
     {
-        using var direct = new RawClient(_gateways.PathOf("direct"), "safCkpt=direct");
-        using var asked = new RawClient(_gateways.PathOf("asked"), "safCkpt=asked");
+        using var direct = new RawClient(_cluster.Hosts[0].SocketPath, "safCkpt=direct");
+        using var asked = new RawClient(_cluster.PathOf("asked"), "safCkpt=asked");
         var handle = direct.Open(OpenFlags.Create | OpenFlags.Read | OpenFlags.Write);
         Assert.Equal(handle, asked.Open(OpenFlags.Create | OpenFlags.Read | OpenFlags.Write));
         var blind = direct.Open(OpenFlags.Write);

@@ -10,8 +10,7 @@ public sealed class DrainSpec
     [Fact(DisplayName = "A host that has the only replica of a collocated checkpoint is not drained until another host has one")]
     public async Task Collocated()
     {
-        using var sockets = new TestGateways();
-        await using var cluster = await TestCluster.StartAsync(2, sockets);
+        await using var cluster = await TestCluster.StartAsync(2);
         var (a, b) = (cluster.Hosts[0], cluster.Hosts[1]);
         await using var atA = await Application.AtAsync(a);
         await using var atB = await Application.AtAsync(b);

@@ -1,6 +1,7 @@
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Client;
 using Checkpoint.Protocol;
+using Checkpoint.Testing;
 using static Checkpoint.Tests.Cluster.Samples;
 
 namespace Checkpoint.Tests.Cluster;
@@ -11,7 +12,7 @@ public sealed class FaultSpec
     [Fact(DisplayName = "One replica without memory: applications at every host get NO_MEMORY for what grows, nothing changes anywhere, and it ends with the fault")]
     public async Task No_memory()
     {
-        await using var cluster = await TestCluster.StartAsync(2, hasFaults: true);
+        await using var cluster = await TestCluster.StartAsync(2, ClusterSettings.Read("") with { HasFaults = true });
         await using var atA = await Application.AtAsync(cluster.Hosts[0]);
         await using var atB = await Application.AtAsync(cluster.Hosts[1]);
         var name = Name("full");
@@ -19,7 +20,7 @@ public sealed class FaultSpec
         await using var b = await atB.OpenAsync(name);
         await a.CreateSectionAsync(Section(1), Bytes("12345678"));
 
-        cluster.Hosts[1].Faults.Set(FaultSettings.None with { NoMemory = true });
+        cluster.Hosts[1].Current.Faults.Set(FaultSettings.None with { NoMemory = true });
         await Eventually.TrueAsync("the orderer's host has heard", async () => await GrownAsync(a) == AisStatus.NoMemory);
         var (before, size) = (await a.GetStatusAsync(), (await a.ReadAsync(Section(1))).Length);
 
@@ -41,7 +42,7 @@ public sealed class FaultSpec
         Assert.Equal((before.SectionCount, before.UsedBytes), await UsedAsync(b));
         Assert.StartsWith("abcd5678", Text(await b.ReadAsync(Section(1))));
 
-        cluster.Hosts[1].Faults.Set(FaultSettings.None);
+        cluster.Hosts[1].Current.Faults.Set(FaultSettings.None);
         await Eventually.TrueAsync("it grows again", async () => await GrownAsync(a) == AisStatus.Ok);
         await b.CreateSectionAsync(Section(2), Bytes("x"));
         await using var opened = await atB.OpenAsync(Name("new"), Attributes());

@@ -86,7 +86,7 @@ public sealed class GrowthSpec(ITestOutputHelper output)
     }
 
     private static Task<TestCluster> StartAsync() => TestCluster.StartAsync(
-        3, $"checkpoint.entity.journal-rows-max = {RowsMaxOfName}", TestCluster.Default with { BytesMax = Quota });
+        3, TestCluster.Default with { BytesMax = Quota }, $"checkpoint.entity.journal-rows-max = {RowsMaxOfName}");
 
     private static async Task SectionAsync(ICheckpoint handle, int number, byte[] content)
     {

@@ -13,16 +13,11 @@ public sealed class SessionSpecs : IAsyncLifetime
 
     private static readonly CreationAttributes Attributes = new(CreationFlags.WriteAllReplicas, 0, 0, 20_000, 8 * 1024 * 1024, 32);
 
-    private readonly TestGateways _gateways = new();
     private TestCluster _cluster = null!;
 
-    public async Task InitializeAsync() => _cluster = await TestCluster.StartAsync(2, _gateways);
+    public async Task InitializeAsync() => _cluster = await TestCluster.StartAsync(2);
 
-    public async Task DisposeAsync()
-    {
-        _gateways.Dispose();
-        await _cluster.DisposeAsync();
-    }
+    public async Task DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact(DisplayName = "Written on A, read on B: vectors, megabytes, iteration, status; unlinked and closed it is gone")]
     public async Task Through_two_hosts()
@@ -112,7 +107,8 @@ public sealed class SessionSpecs : IAsyncLifetime
     }
 
     private Task<FrameClient> ConnectAsync(string host) => FrameClient.ConnectAsync(
-        _gateways.PathOf(host), new Hello(SessionProtocol.Version, "spec", AisVersion.B22, Profile.Strict));
+        _cluster.Hosts.Single(each => each.Name == host).SocketPath,
+        new Hello(SessionProtocol.Version, "spec", AisVersion.B22, Profile.Strict));
 
     private static async Task<ulong> OpenAsync(FrameClient connection)
     {

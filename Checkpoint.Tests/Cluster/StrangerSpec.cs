@@ -82,7 +82,7 @@ public sealed class StrangerSpec
                 checkpoint-tcp {
                   transport-class = "Checkpoint.Transport.SocketTransport, Checkpoint.Transport"
                   hostname = "127.0.0.1"
-                  secret-file = "{{Processes.TestSecret.File}}"
+                  secret-file = "{{cluster.SecretPath}}"
                   role = member
                   applied-adapters = ["trttl"]
                 }

@@ -21,7 +21,12 @@ public sealed partial class ImportRules
         ["Checkpoint.Redis"] = ["Checkpoint.Protocol", "Checkpoint.Transport"],
         ["Checkpoint.Host"] = ["Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Actors", "Checkpoint.Redis"],
         ["Checkpoint.Hosting"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Actors", "Checkpoint.Host"],
-        ["Checkpoint.Testing"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Actors", "Checkpoint.Hosting"],
+        ["Checkpoint.Testing"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Actors"],
+        ["Checkpoint.TestKit"] =
+        [
+            "Checkpoint.Protocol", "Checkpoint.Transport", "Checkpoint.Client", "Checkpoint.Actors", "Checkpoint.Host",
+            "Checkpoint.Hosting",
+        ],
         ["Checkpoint.Cli"] = ["Checkpoint.Protocol", "Checkpoint.Client", "Checkpoint.Demonstration"],
     };
 

@@ -60,6 +60,7 @@ public sealed partial class RepositoryRules
     [InlineData("Checkpoint.Caching")]
     [InlineData("Checkpoint.MemoryPack")]
     [InlineData("Checkpoint.Testing")]
+    [InlineData("Checkpoint.TestKit")]
     public void Libraries_can_be_packed(string library)
     {
         var project = Repository.Read($"src/{library}/{library}.csproj");

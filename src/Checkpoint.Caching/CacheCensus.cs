@@ -29,7 +29,7 @@ internal sealed class CacheCensus(ICheckpointClient client, CacheLog log)
     /// <returns>Null if the service does not tell.</returns>
     public async ValueTask<HostMemory?> ReadMemoryAsync()
     {
-        if (client is not CheckpointClient { IsFake: false } own)
+        if (client.Unwrap() is not { IsFake: false } own)
             return null;
         var status = await own.Calls.CallAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), default)
             .ConfigureAwait(false);
@@ -39,7 +39,7 @@ internal sealed class CacheCensus(ICheckpointClient client, CacheLog log)
     /// <summary>For one caller at a time.</summary>
     public async ValueTask<List<CacheSize>> ListOthersAsync(ICheckpoint cache, CacheSize size, HostMemory memory)
     {
-        if (client is not CheckpointClient own)
+        if (client.Unwrap() is not { } own)
             return [];
         if (!_pace.IsDue && await TryMeasureKnownAsync(own).ConfigureAwait(false) is { } known
             && _pace.TrySkip(RestOf(known), memory.StepBytes))

@@ -11,7 +11,7 @@ namespace Checkpoint.Hosting;
 internal static class HostText
 {
     /// <summary>Akka makes its logger by this name; nothing goes to the application's console. The application's sinks may block: no entity's thread runs them.</summary>
-    private static readonly Config Loggers = ConfigurationFactory.ParseString($$"""
+    public static readonly Config Loggers = ConfigurationFactory.ParseString($$"""
         akka {
           loggers = ["{{typeof(ApplicationLogger).FullName}}, {{typeof(ApplicationLogger).Assembly.GetName().Name}}"]
           loggers-dispatcher = akka.actor.default-blocking-io-dispatcher

@@ -35,8 +35,13 @@ public sealed class FakeCheckpointService : IAsyncDisposable
         _clock = new SteadyClock(clock ?? TimeProvider.System);
         _host = new FakeHost(_clock);
         _names = new FakeNames(_host);
-        _timer = _clock.CreateTimer(_ => Run(), null, LookInterval, LookInterval);
+        Leases = new FakeLeases(_clock);
+        _timer = _clock.CreateTimer(_ => OnTick(), null, LookInterval, LookInterval);
     }
+
+    internal FakeLeases Leases { get; }
+
+    internal PlannedTimeouts Timeouts { get; } = new();
 
     /// <summary>Another application that uses the service. Disposing of it is its end: what it had open is closed, what it owned is gone.</summary>
     /// <param name="name">As <see cref="CheckpointClientOptions.ClientName"/>.</param>
@@ -52,6 +57,18 @@ public sealed class FakeCheckpointService : IAsyncDisposable
         var client = CheckpointClient.Of(options, Join, OnConnectionChanged);
         await client.SettlesAsync().ConfigureAwait(false);
         return client;
+    }
+
+    /// <summary>
+    /// Lets the next write to a checkpoint end in TIMEOUT at once, as when a host dies during it. A write is any call of any client that
+    /// changes sections. Each call of this method plans one more timeout.
+    /// </summary>
+    /// <param name="name">The checkpoint, which need not exist yet.</param>
+    /// <param name="isApplied">True: the service executes the write, and its answer is lost. False: the write is lost.</param>
+    public void TimeOutNextWrite(CheckpointName name, bool isApplied)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        Timeouts.Add(name, isApplied);
     }
 
     /// <summary>Ends the service and every client that is still there.</summary>
@@ -83,6 +100,12 @@ public sealed class FakeCheckpointService : IAsyncDisposable
             Volatile.Write(ref _wanted, 0); // The next caller hears of it too, instead of waiting for ever.
             throw;
         }
+    }
+
+    private void OnTick()
+    {
+        Leases.Look();
+        Run();
     }
 
     private void RunOnce()

@@ -22,6 +22,7 @@ internal sealed class FakeSession : ISessionLink, IAsker
     private readonly ClientConnection _connection;
     private readonly SessionRoom _room;
     private readonly SessionState _state;
+    private readonly PlannedTimeouts.InSession _timeouts;
     private readonly ConcurrentQueue<ReadOnlyMemory<byte>> _fromClient = new();
     private readonly Queue<ReadOnlyMemory<byte>> _toClient = new();
     private readonly List<SessionEffect> _effects = [];
@@ -30,6 +31,7 @@ internal sealed class FakeSession : ISessionLink, IAsker
     public FakeSession(FakeCheckpointService service, FakeHost host, FakeNames names, ClientConnection connection)
     {
         (_service, _host, _names, _connection) = (service, host, names, connection);
+        _timeouts = new(service.Timeouts);
         _room = new SessionRoom(new TransitBudgets(Limits.NodeInFlightBytesMax, TimeProvider.System), new MemoryWatch(() => (0, 1), () => { }), Limits, _ => { });
         _state = new SessionState(Id, FakeHost.Self, ProfileRules.For(Profile.Strict, AisVersion.B22)!, Limits, _room)
         {
@@ -58,7 +60,13 @@ internal sealed class FakeSession : ISessionLink, IAsker
     public void Hear()
     {
         while (_fromClient.TryDequeue(out var bytes))
-            Step(now => _state.Receive(SessionCodec.Read(bytes), now, _effects));
+        {
+            var message = SessionCodec.Read(bytes);
+            if (_timeouts.OnHeard(message) is { } timeout)
+                _toClient.Enqueue(SessionCodec.Encode(timeout));
+            else
+                Step(now => _state.Receive(message, now, _effects));
+        }
     }
 
     public void Tell()
@@ -93,7 +101,7 @@ internal sealed class FakeSession : ISessionLink, IAsker
         switch (effect)
         {
             case SessionEffect.ToClient told:
-                _toClient.Enqueue(SessionCodec.Encode(told.Message));
+                _toClient.Enqueue(SessionCodec.Encode(_timeouts.OnTold(_service.Leases.Apply(told.Message))));
                 _room.Answers.Release(SessionRoom.BytesOf(told.Message));
                 break;
             case SessionEffect.ToAgent ask:

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Views;
+using Checkpoint.Testing;
 using Checkpoint.Tests.Cluster;
 using static Checkpoint.Actors.Views.ViewJournalProtocol;
 

@@ -22,20 +22,20 @@ public sealed class Application : IAsyncDisposable
     public static Task<Application> AtAsync(params TestHost[] hosts)
     {
         string[] contacts = [.. hosts.Select(host => $"{host.Address.Host}:{host.Address.Port}")];
-        return hosts is [var only] ? AtNodeAsync(only.Name, contacts, hasFaults: true) : ConnectAsync(contacts, hasFaults: true);
+        return hosts is [var only] ? AtNodeAsync(only.Name, contacts, only.Cluster) : ConnectAsync(contacts, hosts[0].Cluster);
     }
 
     /// <summary>Joins that host of this process, and gives each call that much time.</summary>
     public static Task<Application> AtAsync(TestHost host, TimeSpan callTimeout) =>
-        AtNodeAsync(host.Name, [$"{host.Address.Host}:{host.Address.Port}"], hasFaults: true, callTimeout);
+        AtNodeAsync(host.Name, [$"{host.Address.Host}:{host.Address.Port}"], host.Cluster, callTimeout);
 
     /// <summary>Joins a real host, and has that one.</summary>
     public static Task<Application> AtAsync(HostUnderTest host, TimeSpan? callTimeout = null) =>
-        AtNodeAsync(host.Name, [host.Address], hasFaults: false, callTimeout);
+        AtNodeAsync(host.Name, [host.Address], cluster: null, callTimeout);
 
     /// <summary>Joins real hosts.</summary>
     /// <param name="contacts"><c>host:port</c> each.</param>
-    public static Task<Application> AtAsync(params string[] contacts) => ConnectAsync(contacts, hasFaults: false);
+    public static Task<Application> AtAsync(params string[] contacts) => ConnectAsync(contacts, cluster: null);
 
     /// <summary>Ends as a program does that is killed: nothing is said, its connections close.</summary>
     public async Task KillAsync()
@@ -102,12 +102,12 @@ public sealed class Application : IAsyncDisposable
     }
 
     /// <summary>A host that is asked before its door is known to its receptionist, or that is slow, sends an application to another one.</summary>
-    private static async Task<Application> AtNodeAsync(string name, string[] contacts, bool hasFaults, TimeSpan? callTimeout = null)
+    private static async Task<Application> AtNodeAsync(string name, string[] contacts, TestCluster? cluster, TimeSpan? callTimeout = null)
     {
         var began = TimeProvider.System.GetTimestamp();
         while (true)
         {
-            var application = await ConnectAsync(contacts, hasFaults, callTimeout);
+            var application = await ConnectAsync(contacts, cluster, callTimeout);
             if (application.Client.HostName == name)
                 return application;
             await application.DisposeAsync();
@@ -116,7 +116,7 @@ public sealed class Application : IAsyncDisposable
         }
     }
 
-    private static async Task<Application> ConnectAsync(IReadOnlyList<string> contacts, bool hasFaults, TimeSpan? callTimeout = null)
+    private static async Task<Application> ConnectAsync(IReadOnlyList<string> contacts, TestCluster? cluster, TimeSpan? callTimeout = null)
     {
         var system = ActorSystem.Create("application", ConfigurationFactory.ParseString($$"""
             akka {
@@ -134,9 +134,9 @@ public sealed class Application : IAsyncDisposable
                 checkpoint-tcp {
                   transport-class = "Checkpoint.Transport.SocketTransport, Checkpoint.Transport"
                   hostname = "127.0.0.1"
-                  secret-file = "{{Processes.TestSecret.File}}"
+                  secret-file = "{{cluster?.SecretPath ?? Processes.TestSecret.File}}"
                   # A host whose transport has the failure injector calls itself akka.trttl.tcp; it answers to nothing else.
-                  applied-adapters = [{{(hasFaults ? "\"trttl\"" : "")}}]
+                  applied-adapters = [{{(cluster is null ? "" : "\"trttl\"")}}]
                 }
               }
             }

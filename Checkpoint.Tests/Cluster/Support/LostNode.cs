@@ -19,7 +19,6 @@ public sealed class LostNode : IAsyncLifetime
 
     private readonly TaskCompletionSource _underLoad = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stop = new();
-    private readonly TestGateways _sockets = new();
     private TestCluster? _cluster;
 
     public IReadOnlyList<TestHost> Left => [_cluster!.Hosts[1], _cluster.Hosts[2]];
@@ -53,7 +52,7 @@ public sealed class LostNode : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _cluster = await TestCluster.StartAsync(3, _sockets);
+        _cluster = await TestCluster.StartAsync(3);
         var host = _cluster.Hosts[0];
         var a = await Application.AtAsync(host);
         B = await Application.AtAsync(_cluster.Hosts[1]);
@@ -83,7 +82,6 @@ public sealed class LostNode : IAsyncLifetime
         _stop.Dispose();
         await B.DisposeAsync();
         await C.DisposeAsync();
-        _sockets.Dispose();
         await _cluster!.DisposeAsync();
     }
 

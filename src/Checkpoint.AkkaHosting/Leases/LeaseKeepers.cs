@@ -20,7 +20,7 @@ internal sealed class LeaseKeepers(ActorSystem system) : IExtension
     public static void StartEarly(ActorSystem system)
     {
         var settings = system.Settings.Config.GetConfig(CheckpointLease.ConfigPath);
-        if (system.GetCheckpointClient() is CheckpointClient)
+        if (system.GetCheckpointClient().Unwrap() is not null)
             Of(system, TimeoutSettings.Create(settings));
     }
 
@@ -42,8 +42,8 @@ internal sealed class LeaseKeepers(ActorSystem system) : IExtension
     {
         if (times.HeartbeatInterval <= TimeSpan.Zero)
             throw new LeaseException($"the lease's heartbeat-interval is {times.HeartbeatInterval}, and must be above 0");
-        var client = system.GetCheckpointClient() as CheckpointClient
-            ?? throw new LeaseException("the lease needs a client of AddCheckpointClient or of Checkpoint.Testing");
+        var registered = system.GetCheckpointClient();
+        var client = registered.Unwrap() ?? throw new LeaseException(WrappedClients.WhyNone(registered, "The lease"));
         var log = Logging.GetLogger(system, typeof(CheckpointLease));
         var keeper = new LeaseKeeper(new LeaseSetup(ConnectAsync, times, client.Calls.Clock, text => log.Warning("{0}", text))
         {

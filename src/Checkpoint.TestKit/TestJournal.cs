@@ -1,11 +1,11 @@
 using Akka.Configuration;
-using Checkpoint.Host.Configuration;
+using Checkpoint.Protocol;
 using Microsoft.Data.Sqlite;
 
-namespace Checkpoint.Tests.Cluster;
+namespace Checkpoint.Testing;
 
 /// <summary>A SQLite journal in a directory of its own, shared by the systems of one test, in WAL mode as hosts set it.</summary>
-public sealed class TestJournal : IDisposable
+internal sealed class TestJournal : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("checkpoint-journal-").FullName;
 
@@ -18,7 +18,9 @@ public sealed class TestJournal : IDisposable
         command.ExecuteNonQuery();
     }
 
-    private string ConnectionString => $"Data Source={Path.Combine(_directory, "journal.db")};Default Timeout=10";
+    public string File => Path.Combine(_directory, "journal.db");
+
+    public string ConnectionString => $"Data Source={File};Default Timeout=10";
 
     public Config Config => ConfigurationFactory.ParseString($$"""
         akka.persistence {
@@ -26,11 +28,11 @@ public sealed class TestJournal : IDisposable
             plugin = "akka.persistence.journal.sql"
             sql {
               class = "Checkpoint.Host.Journal.SqliteJournal, checkpointd"
-              connection-string = "{{ConnectionString}}"
+              connection-string = {{HoconText.Quoted(ConnectionString)}}
             }
             views {
               class = "Checkpoint.Host.Journal.SqliteJournal, checkpointd"
-              connection-string = "{{ConnectionString}}"
+              connection-string = {{HoconText.Quoted(ConnectionString)}}
             }
           }
           snapshot-store.plugin = "akka.persistence.no-snapshot-store"
@@ -40,19 +42,6 @@ public sealed class TestJournal : IDisposable
           }
         }
         """).WithFallback(Akka.Persistence.Sql.SqlPersistence.DefaultConfiguration);
-
-    /// <summary>As the hosts' own purge is told of the journal.</summary>
-    public JournalOptions Options => new(IsSqlite: true, Path.Combine(_directory, "journal.db"), ConnectionString) { AbsentRowsKept = TimeSpan.FromHours(1) };
-
-    /// <summary>Rows of all writers, views included, deleted ones that are still there as well.</summary>
-    public long Rows()
-    {
-        using var connection = new SqliteConnection(ConnectionString);
-        connection.Open();
-        using var command = connection.CreateCommand();
-        command.CommandText = "SELECT COUNT(*) FROM journal";
-        return (long)command.ExecuteScalar()!;
-    }
 
     public void Dispose()
     {
