@@ -76,11 +76,24 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
             else if (claim.Ownership == Ownership.Own)
             {
                 var lease = new LeaderLease(Calls, new(checkpoint.Id, section), claim, [connectionChanged, owner.Leaders.Closed]);
-                if (await WorkAsync(lease, claim.Fencing, cancel).ConfigureAwait(false) is { } done)
+                var done = await WorkAsync(lease, claim.Fencing, cancel).ConfigureAwait(false);
+                if (done is not null && !await WasFencedAsync(done, checkpoint, claim.Fencing, cancel).ConfigureAwait(false))
                     return done;
                 await GiveUpAsync(checkpoint).ConfigureAwait(false);
             }
         }
+    }
+
+    /// <summary>A refused write can tell the work of a lost leadership before the lease does. That is no failure of the work.</summary>
+    private async Task<bool> WasFencedAsync(Task<T> done, SessionCheckpoint checkpoint, long fencing, CancellationToken cancel)
+    {
+        if (done.Exception?.InnerException is not CheckpointException refusal || !Term.IsRefusal(refusal))
+            return false;
+
+        // Work that has bound its handle to another name or number would otherwise run again forever.
+        var answer = await Calls.TryCallAsync(new SessionProtocol.FindOwner(checkpoint.Id, section), cancel).ConfigureAwait(false);
+        var claim = Claim.Of(answer, askedAt: 0);
+        return claim.Ownership != Ownership.Own || claim.Fencing != fencing;
     }
 
     private async Task<(Claim Claim, Task<string> ConnectionChanged)> ClaimAsync(SessionCheckpoint checkpoint, CancellationToken cancel)

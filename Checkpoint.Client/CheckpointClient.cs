@@ -74,7 +74,7 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <summary>Tells whether a disposal is to be ignored, because <see cref="ClientOwner"/> ends the client later.</summary>
     internal Func<bool>? IsKept { get; set; }
 
-    /// <summary>Is told what an owner has raised in an existing checkpoint, which cannot be lowered again.</summary>
+    /// <summary>Is told what belongs into the application's log, such as the limits that an owner has raised.</summary>
     internal Action<string>? Raised { get; set; }
 
     /// <summary>The latest change, with its reason.</summary>

@@ -37,7 +37,21 @@ public static class CheckpointOwner
         return await RaiseAsync(client, opened, unchanged, warn: null, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>For a leader job that has named no attributes. Its progress must outlast any outage, but existing limits stay.</summary>
+    /// <summary>Opens whichever checkpoint has the name, for a leader or a follower.</summary>
+    /// <param name="attributes">With null, a checkpoint that may be created is kept forever, and existing limits stay.</param>
+    /// <returns>Null if there is none, and none may be created.</returns>
+    internal static async ValueTask<SessionCheckpoint?> OpenByNameAsync(
+        this CheckpointClient client, CheckpointName name, CheckpointAttributes? attributes, bool mayCreate, CancellationToken cancel)
+    {
+        if (!mayCreate)
+            return (SessionCheckpoint?)await client.TryOpenAsync(name, Access, cancel).ConfigureAwait(false);
+        var opening = attributes is null
+            ? client.OpenAndKeepAsync(name, cancel)
+            : client.OpenAsOwnerAsync(name, attributes, cancel: cancel);
+        return (SessionCheckpoint)await opening.ConfigureAwait(false);
+    }
+
+    /// <summary>For a leader that has named no attributes. Its progress must outlast any outage, but existing limits stay.</summary>
     internal static async ValueTask<ICheckpoint> OpenAndKeepAsync(
         this ICheckpointClient client, CheckpointName name, CancellationToken cancel)
     {

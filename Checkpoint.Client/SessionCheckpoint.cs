@@ -1,12 +1,13 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Checkpoint.Client.Connection;
+using Checkpoint.Client.Following;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
 
 /// <summary>A checkpoint that one client has open at the service.</summary>
-internal sealed class SessionCheckpoint : ICheckpoint
+internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
 {
     /// <summary>Sections fetched at a time while iterating.</summary>
     private const int SectionsAtATime = 256;
@@ -33,6 +34,9 @@ internal sealed class SessionCheckpoint : ICheckpoint
     /// <summary>The client's own number of it, for calls that are not in <see cref="ICheckpoint"/>.</summary>
     internal ulong Id => _id;
 
+    /// <summary>The term that its writes carry; null if it is bound to none.</summary>
+    internal Term? Term { get; set; }
+
     /// <summary>Not rounded to .NET's types, as <see cref="Attributes"/> are.</summary>
     private CreationAttributes ExactAttributes { get; set; }
 
@@ -58,6 +62,10 @@ internal sealed class SessionCheckpoint : ICheckpoint
 
     public async ValueTask CommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
         await ChangeAsync(OpOf(transaction), cancel).ConfigureAwait(false);
+
+    /// <returns>The sequence of the update; 0 if it changes nothing.</returns>
+    internal async ValueTask<long> CommitInTermAsync(CheckpointTransaction transaction, CancellationToken cancel) =>
+        CallDoor.Expect<SessionProtocol.Committed>(await ChangeAsync(OpOf(transaction), cancel).ConfigureAwait(false)).Position;
 
     public ValueTask<bool> TryCommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
         TryChangeAsync(OpOf(transaction), AisStatus.FailedOperation, cancel);
@@ -188,6 +196,11 @@ internal sealed class SessionCheckpoint : ICheckpoint
         return changes;
     }
 
+    public async ValueTask<IAsyncEnumerable<List<FollowedSection>>?> TryFollowAsync(CancellationToken cancel) =>
+        await _client.HasProtocolAsync(ProtocolFor.Standbys, cancel).ConfigureAwait(false) ? CreateFollower(new()).RunAsync(cancel) : null;
+
+    internal Follower CreateFollower(FollowerState state) => new(_client.Calls, _id, Incarnation, _changes, state);
+
     public async ValueTask SynchronizeAsync(TimeSpan? timeout = null, CancellationToken cancel = default)
     {
         if (timeout is { } limit && limit < TimeSpan.Zero && limit != Timeout.InfiniteTimeSpan)
@@ -286,7 +299,12 @@ internal sealed class SessionCheckpoint : ICheckpoint
     }
 
     private async ValueTask<SectionId> CreateAsync(ContentOp.CreateSection create, CancellationToken cancel) =>
-        (await ChangeAsync(create, cancel).ConfigureAwait(false)).Body is SessionProtocol.SectionCreated created ? created.Id : create.Id;
+        (await ChangeAsync(create, cancel).ConfigureAwait(false)).Body switch
+        {
+            SessionProtocol.SectionCreated created => created.Id,
+            SessionProtocol.Committed committed => committed.Id,
+            _ => create.Id,
+        };
 
     private async ValueTask<ICheckpointChanges> ChangesAsync(SectionPosition? after, CancellationToken cancel)
     {
@@ -346,12 +364,15 @@ internal sealed class SessionCheckpoint : ICheckpoint
     /// <returns>False when it ended in <paramref name="expected"/>.</returns>
     private async ValueTask<bool> TryChangeAsync(ContentOp op, AisStatus expected, CancellationToken cancel)
     {
-        var answer = await _client.Calls.TryCallAsync(new SessionProtocol.Change(_id, op), cancel, expected).ConfigureAwait(false);
+        var answer = await _client.Calls.TryCallAsync(CommandOf(op), cancel, expected).ConfigureAwait(false);
         return answer.Status != expected && CallDoor.OkOrThrow(answer).Status == AisStatus.Ok;
     }
 
     private ValueTask<SessionProtocol.Answer> ChangeAsync(ContentOp op, CancellationToken cancel) =>
-        CallAsync(new SessionProtocol.Change(_id, op), cancel);
+        CallAsync(CommandOf(op), cancel);
+
+    private SessionProtocol.Change CommandOf(ContentOp op) =>
+        Term is { } term ? new SessionProtocol.Commit(_id, op, term) : new SessionProtocol.Change(_id, op);
 
     private ValueTask<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command, CancellationToken cancel) =>
         _client.Calls.CallAsync(command, cancel);

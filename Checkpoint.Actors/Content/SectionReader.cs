@@ -27,6 +27,9 @@ internal sealed class SectionReader(
     /// <summary>Set for a lookup, which accepts absent sections. It gets the facts of each element, and goes before the data.</summary>
     public WireWriter? Facts { get; init; }
 
+    /// <summary>Set for a follower's lookup. It gets the last update of each element, and goes after the data.</summary>
+    public WireWriter? LastUpdates { get; init; }
+
     public bool NeedsTable => _refused is null && _looked < elements.Count;
 
     /// <summary>Bytes of all that was found so far.</summary>
@@ -36,7 +39,13 @@ internal sealed class SectionReader(
 
     public QueryResult Result => _refused is { } refused
         ? new QueryResult.Refused(refused.Status, refused.Reason, refused.ErroneousIndex)
-        : new QueryResult.Read(withHead ? [HeadOf(_last), .. _data] : Facts is null ? _data : [Facts.Written, .. _data]);
+        : new QueryResult.Read(Buffers);
+
+    private ReadOnlyMemory<byte>[] Buffers =>
+        withHead ? [HeadOf(_last), .. _data]
+        : Facts is null ? _data
+        : LastUpdates is null ? [Facts.Written, .. _data]
+        : [Facts.Written, .. _data, LastUpdates.Written];
 
     /// <summary>Elements, for about so much work (<see cref="ContentWork"/>).</summary>
     /// <returns>The work that is left.</returns>
@@ -94,6 +103,7 @@ internal sealed class SectionReader(
             _last = section;
             if (Facts is not null)
                 section.Facts.Write(Facts);
+            LastUpdates?.I64(section.LastUpdate);
             var length = (int)section.LengthIn(range);
             return Take(stable, (long)range.Offset, length, overlay?.Writes ?? []) + (ContentWork.OfId(element.Id) * (1 + SectionPages.CountOf(length)));
         }
@@ -110,6 +120,7 @@ internal sealed class SectionReader(
         }
 
         SectionFacts.Absent.Write(Facts);
+        LastUpdates?.I64(0);
         _looked++;
     }
 

@@ -51,6 +51,18 @@ internal sealed class ChangeStream(CallDoor door, ulong handle, IncarnationId in
         _toldTo = _changes.Count == 0 ? tracked.Position : isKnown && after is { } known ? known.Sequence : BeforeAll;
     });
 
+    /// <summary>For a reader of <see cref="Updates"/> that counts positions itself.</summary>
+    /// <param name="ask">Makes the call.</param>
+    public async ValueTask<SessionProtocol.Tracked> BeginAtAsync(
+        Func<SessionProtocol.Command, Task<SessionProtocol.Answer>> ask, long? after)
+    {
+        SessionProtocol.Tracked tracked = null!;
+        var track = new SessionProtocol.TrackFrom(handle, after);
+        await BeginAsync(async () => tracked = CallDoor.Expect<SessionProtocol.Tracked>(await ask(track).ConfigureAwait(false)))
+            .ConfigureAwait(false);
+        return tracked;
+    }
+
     public void GiveCredit(int updates) => door.Connection.GiveCredit(handle, updates);
 
     public IAsyncEnumerator<CheckpointChange> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>

@@ -13,7 +13,7 @@ namespace Checkpoint.Client;
 /// </code>
 /// </summary>
 internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TJob>(
-    IServiceProvider services, string name, CheckpointAttributes? attributes) : BackgroundService, IHostedLifecycleService
+    IServiceProvider services, string name, LeaderRole role) : BackgroundService, IHostedLifecycleService
     where TJob : BackgroundService
 {
     /// <summary>After a failure. Another instance can take over meanwhile.</summary>
@@ -82,9 +82,6 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
     private static bool IsWanted(object argument) => typeof(TJob).GetConstructors().SelectMany(constructor => constructor.GetParameters())
         .Any(parameter => parameter.ParameterType.IsInstanceOfType(argument) && !parameter.IsDefined(typeof(FromKeyedServicesAttribute), inherit: false));
 
-    private ValueTask<ICheckpoint> OpenAsync(CancellationToken cancel) =>
-        attributes is null ? _client.OpenAndKeepAsync(name, cancel) : _client.OpenAsOwnerAsync(name, attributes, cancel: cancel);
-
     /// <summary>The application's stop cancels the election only while no job runs, so that a job's token means a lost leadership.</summary>
     private async Task ContendAsync(CancellationToken stopping)
     {
@@ -92,24 +89,29 @@ internal sealed partial class LeaderJob<[DynamicallyAccessedMembers(DynamicallyA
         var standingBy = stopping.Register(election.Cancel);
         try
         {
-            await _client.RunAsActiveAsync(name, LeadAsync, election.Token).ConfigureAwait(false);
+            await role(_client, LeadAsync, election.Token).ConfigureAwait(false);
         }
         finally
         {
             await standingBy.DisposeAsync().ConfigureAwait(false);
         }
 
-        async Task LeadAsync(long fencing, CancellationToken lost)
+        async Task LeadAsync(LeaderTerm term, object state, CancellationToken lost)
         {
-            await using var checkpoint = await OpenAsync(lost).ConfigureAwait(false);
             await using var scope = services.CreateAsyncScope();
-            object[] offered = [checkpoint, new LeaderTerm(fencing)];
+            object[] offered = [state, term];
             using var job = ActivatorUtilities.CreateInstance<TJob>(scope.ServiceProvider, [.. offered.Where(IsWanted)]);
             lost.ThrowIfCancellationRequested();
-            Started(name, fencing);
+            Started(name, term.Fencing);
             await standingBy.DisposeAsync().ConfigureAwait(false);
-            await new JobTerm(job, name, _logger, _clock).RunAsync(lost, stopping, _overdue.Token).ConfigureAwait(false);
-            standingBy = stopping.Register(election.Cancel);
+            try
+            {
+                await new JobTerm(job, name, _logger, _clock).RunAsync(lost, stopping, _overdue.Token).ConfigureAwait(false);
+            }
+            finally
+            {
+                standingBy = stopping.Register(election.Cancel);
+            }
         }
     }
 

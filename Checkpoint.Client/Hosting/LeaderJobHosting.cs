@@ -20,9 +20,32 @@ public static class LeaderJobHosting
     /// <exception cref="ArgumentException">The name is empty or too long.</exception>
     public static IServiceCollection AddLeaderJob<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TJob>(
         this IServiceCollection services, string name, CheckpointAttributes? attributes = null)
+        where TJob : BackgroundService =>
+        services.Add<TJob>(name, (client, lead, cancel) =>
+            new JobRole(client.UnwrapOrThrow(), name, attributes, lead).RunAsync(cancel));
+
+    /// <summary>
+    /// Keeps a copy of the checkpoint <paramref name="name"/> in each instance of the application, and runs <typeparamref name="TJob"/> as
+    /// <see cref="AddLeaderJob"/> does. Its constructor takes the <see cref="LeaderState{T}"/>, which has every acknowledged write.
+    /// </summary>
+    /// <inheritdoc cref="ReplicatedState.RunReplicatedAsync" path="/param"/>
+    /// <exception cref="ArgumentException">The name is empty or too long.</exception>
+    public static IServiceCollection AddReplicatedState<
+        T, [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TJob>(
+        this IServiceCollection services, string name, SectionCodec<T> codec, CheckpointAttributes? attributes = null)
+        where T : class
+        where TJob : BackgroundService
+    {
+        ArgumentNullException.ThrowIfNull(codec);
+        return services.Add<TJob>(name, (client, lead, cancel) =>
+            client.RunReplicatedAsync(name, codec, (state, ended) => lead(state.Term, state, ended), attributes, cancel));
+    }
+
+    private static IServiceCollection Add<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TJob>(
+        this IServiceCollection services, string name, LeaderRole role)
         where TJob : BackgroundService
     {
         _ = ActiveNames.SectionOf(name);
-        return services.AddSingleton<IHostedService>(provider => new LeaderJob<TJob>(provider, name, attributes));
+        return services.AddSingleton<IHostedService>(provider => new LeaderJob<TJob>(provider, name, role));
     }
 }

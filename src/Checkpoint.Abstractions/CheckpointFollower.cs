@@ -15,10 +15,30 @@ public static class CheckpointFollower
     /// </summary>
     /// <param name="cancel">Ends it with an <see cref="OperationCanceledException"/>; by itself it does not end.</param>
     /// <exception cref="CheckpointException">
-    /// BAD_HANDLE when the handle is closed or its checkpoint gone; TRY_AGAIN and TIMEOUT when no host has served for the time of a call: begin again.
+    /// BAD_HANDLE when the handle is closed or its checkpoint gone. TRY_AGAIN and TIMEOUT if no host serves at its start, or in a cluster
+    /// of 0.9 also later: begin again.
     /// </exception>
     /// <exception cref="InvalidOperationException">This handle has a subscription already.</exception>
     public static async IAsyncEnumerable<FollowedSection> FollowAsync(this ICheckpoint checkpoint, [EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        var batches = checkpoint is IFollowable own ? await own.TryFollowAsync(cancel).ConfigureAwait(false) : null;
+        if (batches is null)
+        {
+            await foreach (var section in FollowOneByOneAsync(checkpoint, cancel).ConfigureAwait(false))
+                yield return section;
+            yield break;
+        }
+
+        await foreach (var batch in batches.ConfigureAwait(false))
+        {
+            foreach (var section in batch)
+                yield return section;
+        }
+    }
+
+    /// <summary>For a handle that the application has wrapped, and for a cluster of 0.9.</summary>
+    private static async IAsyncEnumerable<FollowedSection> FollowOneByOneAsync(
+        ICheckpoint checkpoint, [EnumeratorCancellation] CancellationToken cancel)
     {
         var changes = await AskAsync(() => checkpoint.ChangesAsync(cancel), cancel).ConfigureAwait(false); // Before the first look, so that nothing is missed after it.
         try

@@ -33,6 +33,27 @@ public static class CheckpointAkkaHosting
             .AddHocon($"akka.persistence.snapshot-store.plugin = {SnapshotPlugin}", HoconAddMode.Prepend)
             .WithActors((system, _) => Persistence.Instance.Apply(system).SnapshotStoreFor(SnapshotPlugin));
 
+    /// <summary>
+    /// Keeps a copy of the checkpoint <paramref name="name"/> in each instance of the application, and runs an actor as <c>/user/NAME</c>
+    /// on their leader. Each term gets a new actor, whose state has every acknowledged write. It is stopped when its term ends. At a
+    /// shutdown it first empties its mailbox. If it stops by itself, the instance gives up the leadership, and competes again.
+    /// </summary>
+    /// <param name="props">Makes the actor of one term.</param>
+    /// <inheritdoc cref="ReplicatedState.RunReplicatedAsync" path="/param"/>
+    public static AkkaConfigurationBuilder WithReplicatedState<T>(
+        this AkkaConfigurationBuilder builder,
+        string name,
+        SectionCodec<T> codec,
+        Func<LeaderState<T>, Props> props,
+        CheckpointAttributes? attributes = null)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(codec);
+        ArgumentNullException.ThrowIfNull(props);
+        _ = Protocol.ActiveNames.SectionOf(name);
+        return builder.AddStartup((system, _) => new LeaderActorRole<T>(system, name, codec, props, attributes).Start());
+    }
+
     /// <summary>The application's client, for an actor that is not made by dependency injection: <c>Context.System.GetCheckpointClient()</c>.</summary>
     /// <param name="system">One that Akka.Hosting has made.</param>
     /// <exception cref="InvalidOperationException">The application has none.</exception>

@@ -34,7 +34,7 @@ internal static class TableReader
         {
             case QueryBody.Lookup or QueryBody.Scan when replica.State.Unlinked:
                 return (new QueryResult.Refused(AisStatus.BadOperation, $"{replica.Name} is unlinked"), null);
-            case QueryBody.Read all when HasFacts(all) && room?.TryReserve((long)all.Elements.Count * SectionFacts.SizeBytes) == false:
+            case QueryBody.Read all when HasFacts(all) && room?.TryReserve((long)all.Elements.Count * FactsBytesOf(all)) == false:
                 return (new QueryResult.Refused(AisStatus.NoMemory, room.Refused), null);
             case QueryBody.Scan scan:
                 return (Reserved(SectionScan.Step(table, scan.Cursor), room), null);
@@ -74,12 +74,16 @@ internal static class TableReader
         var reader = new SectionReader(table, read.Elements, pending, room, withHead: read is QueryBody.ReadSection)
         {
             Facts = HasFacts(read) ? new() : null,
+            LastUpdates = read is ReplicaAgentProtocol.LookupLocal ? new() : null,
         };
         if (ContentWork.Of(read.Elements.Count, 0) > workMax)
             return (null, reader);
         reader.LookUp(LookUpSteps * Math.Min(workMax, long.MaxValue / LookUpSteps));
         return reader.NeedsTable || reader.Bytes > workMax ? (null, reader) : Whole(reader);
     }
+
+    private static int FactsBytesOf(QueryBody.Read read) =>
+        SectionFacts.SizeBytes + (read is ReplicaAgentProtocol.LookupLocal ? sizeof(long) : 0);
 
     private static bool HasFacts(QueryBody.Read read) => read is QueryBody.Lookup or ReplicaAgentProtocol.LookupLocal;
 

@@ -110,7 +110,7 @@ internal sealed partial class ConnectionState
         handle.ToldTo = tracked?.Position;
         if (tracked?.Missed is not { } missed)
             effects.Add(new ConnectionEffect.Push(handle.Id, new SessionProtocol.Gap(handle.Id, tracked?.Position ?? 0)));
-        else if (missed.Count > 0)
+        else
             effects.Add(new ConnectionEffect.Push(handle.Id, new CaughtUp(tracked.Position, missed)));
     }
 

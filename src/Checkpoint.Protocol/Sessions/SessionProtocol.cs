@@ -233,7 +233,7 @@ public static class SessionProtocol
     /// <summary>As <see cref="Scan"/>, of what is committed at the answering host. It needs no active replica, and no linked name.</summary>
     internal sealed record ScanLocal(ulong Handle, uint Cursor) : Command;
 
-    /// <summary>As <see cref="Lookup"/>, of the state that <see cref="ScanLocal"/> lists.</summary>
+    /// <summary>As <see cref="Lookup"/>, of the state that <see cref="ScanLocal"/> lists. A last buffer has the last updates.</summary>
     internal sealed record LookupLocal(ulong Handle, IReadOnlyList<ReadElement> Elements) : Read(Handle, Elements);
 
     /// <summary>
