@@ -45,6 +45,7 @@ public sealed class CheckpointClient : ICheckpointClient
         };
         var connection = new ClientConnection(setup);
         Calls = new CallDoor(connection, setup, options.CallTimeout);
+        Writes = new(Calls, () => HasProtocolAsync(ProtocolFor.Standbys, CancellationToken.None));
         if (join is not null)
             connection.StartWith(join);
         else if (options.IsLocal)
@@ -83,6 +84,8 @@ public sealed class CheckpointClient : ICheckpointClient
     internal CallDoor Calls { get; }
 
     internal LeaderSession Leaders { get; }
+
+    internal EphemeralWrites Writes { get; }
 
     /// <summary>Its service is that of Checkpoint.Testing.</summary>
     internal bool IsFake { get; private init; }

@@ -1,3 +1,5 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Client;
 
 /// <summary>Opens a checkpoint for the application that decides its limits and its retention.</summary>
@@ -22,6 +24,18 @@ public static class CheckpointOwner
     {
         ArgumentNullException.ThrowIfNull(client);
         attributes ??= CheckpointAttributes.Default;
+        var opened = await OpenAsync(client, name, attributes, Access, cancel).ConfigureAwait(false);
+        return await RaiseAsync(client, opened, attributes, warn, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>As <see cref="OpenAsOwnerAsync"/>. Like the opens below, it gives a handle that follows the name.</summary>
+    internal static async ValueTask<ICheckpoint> OpenFollowingAsync(
+        this ICheckpointClient client,
+        CheckpointName name,
+        CheckpointAttributes attributes,
+        Action<string>? warn = null,
+        CancellationToken cancel = default)
+    {
         var opened = await OpenAsync(client, name, attributes, cancel).ConfigureAwait(false);
         return await RaiseAsync(client, opened, attributes, warn, cancel).ConfigureAwait(false);
     }
@@ -31,7 +45,7 @@ public static class CheckpointOwner
     /// </summary>
     internal static async ValueTask<ICheckpoint> OpenAsItIsAsync(this ICheckpointClient client, CheckpointName name)
     {
-        var opened = await client.TryOpenAsync(name, Access).ConfigureAwait(false)
+        var opened = await client.TryOpenFollowingAsync(name, CancellationToken.None).ConfigureAwait(false)
             ?? await OpenAsync(client, name, CheckpointAttributes.Default, CancellationToken.None).ConfigureAwait(false);
         var unchanged = opened.Attributes with { NamedRetention = null };
         return await RaiseAsync(client, opened, unchanged, warn: null, CancellationToken.None).ConfigureAwait(false);
@@ -40,14 +54,15 @@ public static class CheckpointOwner
     /// <summary>Opens whichever checkpoint has the name, for a leader or a follower.</summary>
     /// <param name="attributes">With null, a checkpoint that may be created is kept forever, and existing limits stay.</param>
     /// <returns>Null if there is none, and none may be created.</returns>
+    /// <exception cref="CheckpointException">TRY_AGAIN if an import takes longer than a call.</exception>
     internal static async ValueTask<SessionCheckpoint?> OpenByNameAsync(
         this CheckpointClient client, CheckpointName name, CheckpointAttributes? attributes, bool mayCreate, CancellationToken cancel)
     {
         if (!mayCreate)
-            return (SessionCheckpoint?)await client.TryOpenAsync(name, Access, cancel).ConfigureAwait(false);
+            return (SessionCheckpoint?)await client.TryOpenFollowingAsync(name, cancel).ConfigureAwait(false);
         var opening = attributes is null
             ? client.OpenAndKeepAsync(name, cancel)
-            : client.OpenAsOwnerAsync(name, attributes, cancel: cancel);
+            : client.OpenFollowingAsync(name, attributes, cancel: cancel);
         return (SessionCheckpoint)await opening.ConfigureAwait(false);
     }
 
@@ -60,23 +75,49 @@ public static class CheckpointOwner
         return await RaiseAsync(client, opened, opened.Attributes with { Retention = forever }, warn: null, cancel).ConfigureAwait(false);
     }
 
+    /// <returns>Null if the name does not exist.</returns>
+    internal static ValueTask<ICheckpoint?> TryOpenFollowingAsync(
+        this ICheckpointClient client, CheckpointName name, CancellationToken cancel) =>
+        FollowNameAsync(access => client.TryOpenAsync(name, access, cancel));
+
+    /// <summary>Opens a handle that the library owns, with <see cref="OwnOpenFlags.FollowsName"/>.</summary>
+    /// <param name="open">Opens with the given flags.</param>
+    internal static async ValueTask<T> FollowNameAsync<T>(Func<OpenFlags, ValueTask<T>> open)
+    {
+        try
+        {
+            var opened = await open(Access | OwnOpenFlags.FollowsName).ConfigureAwait(false);
+            (opened as SessionCheckpoint)?.FollowsName = true;
+            return opened;
+        }
+        catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
+        {
+            // With the protocol of 0.9, a handle keeps an unlinked checkpoint.
+            return await open(Access).ConfigureAwait(false);
+        }
+    }
+
     private static ValueTask<ICheckpoint> RaiseAsync(
         ICheckpointClient client, ICheckpoint opened, CheckpointAttributes attributes, Action<string>? warn, CancellationToken cancel) =>
         new OwnerRaise(client, opened, attributes, warn ?? (warning => CheckpointClient.Warn(client, warning))).RunAsync(cancel);
 
+    private static ValueTask<ICheckpoint> OpenAsync(
+        ICheckpointClient client, CheckpointName name, CheckpointAttributes wanted, CancellationToken cancel) =>
+        FollowNameAsync(access => OpenAsync(client, name, wanted, access, cancel));
+
     private static async ValueTask<ICheckpoint> OpenAsync(
-        ICheckpointClient client, CheckpointName name, CheckpointAttributes wanted, CancellationToken cancel)
+        ICheckpointClient client, CheckpointName name, CheckpointAttributes wanted, OpenFlags access, CancellationToken cancel)
     {
         try
         {
             // The public call would look at the retention a second time. A wrapper gets it all the same, since it must see each open.
             return client is CheckpointClient own
-                ? await own.OpenExactlyAsync(name, wanted.ToCreationAttributes(), Access, cancel).ConfigureAwait(false)
-                : await client.OpenOrCreateAsync(name, wanted, Access, cancel).ConfigureAwait(false);
+                ? await own.OpenExactlyAsync(name, wanted.ToCreationAttributes(), access, cancel).ConfigureAwait(false)
+                : await client.OpenOrCreateAsync(name, wanted, access, cancel).ConfigureAwait(false);
         }
         catch (CheckpointException other) when (other.Status == AisStatus.Exist)
         {
-            var existing = await client.TryOpenAsync(name, Access, cancel).ConfigureAwait(false)
+            var existing = await client.TryOpenAsync(name, access, cancel).ConfigureAwait(false)
                 ?? throw new CheckpointException(AisStatus.TryAgain, $"{name} was deleted while it was being opened");
             if (existing.Attributes.Flags == wanted.Flags && (existing.Attributes.MaxSections == 1) == (wanted.MaxSections == 1))
                 return existing;

@@ -37,6 +37,11 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
     /// <summary>The term that its writes carry; null if it is bound to none.</summary>
     internal Term? Term { get; set; }
 
+    internal CheckpointClient Client => _client;
+
+    /// <summary>It was opened with <see cref="OwnOpenFlags.FollowsName"/>.</summary>
+    internal bool FollowsName { get; set; }
+
     /// <summary>Not rounded to .NET's types, as <see cref="Attributes"/> are.</summary>
     private CreationAttributes ExactAttributes { get; set; }
 
@@ -364,12 +369,12 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
     /// <returns>False when it ended in <paramref name="expected"/>.</returns>
     private async ValueTask<bool> TryChangeAsync(ContentOp op, AisStatus expected, CancellationToken cancel)
     {
-        var answer = await _client.Calls.TryCallAsync(CommandOf(op), cancel, expected).ConfigureAwait(false);
+        var answer = await _client.Writes.SendAsync(this, CommandOf(op), expected, cancel).ConfigureAwait(false);
         return answer.Status != expected && CallDoor.OkOrThrow(answer).Status == AisStatus.Ok;
     }
 
-    private ValueTask<SessionProtocol.Answer> ChangeAsync(ContentOp op, CancellationToken cancel) =>
-        CallAsync(CommandOf(op), cancel);
+    private async ValueTask<SessionProtocol.Answer> ChangeAsync(ContentOp op, CancellationToken cancel) =>
+        CallDoor.OkOrThrow(await _client.Writes.SendAsync(this, CommandOf(op), AisStatus.Ok, cancel).ConfigureAwait(false));
 
     private SessionProtocol.Change CommandOf(ContentOp op) =>
         Term is { } term ? new SessionProtocol.Commit(_id, op, term) : new SessionProtocol.Change(_id, op);

@@ -199,10 +199,8 @@ public static class CheckpointMessageCodec
     {
         writer.Host(opener.Host);
         writer.Session(opener.Session);
-        writer.U64(opener.Handle);
-        writer.U8(checked((byte)opener.Flags));
+        OpenerBytes.Write(writer, opener);
     }
 
-    private static Opener Opener(ref WireReader reader) =>
-        new(reader.Host(), reader.Session(), reader.U64(), (OpenFlags)reader.U8());
+    private static Opener Opener(ref WireReader reader) => OpenerBytes.Read(ref reader, reader.Host(), reader.Session());
 }

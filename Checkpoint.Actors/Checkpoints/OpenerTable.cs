@@ -25,8 +25,7 @@ internal static class OpenerTable
             writer.U16(hosts[opener.Host]);
             writer.U16(incarnations[incarnation]);
             writer.U16(sessions[opener.Session]);
-            writer.U64(opener.Handle);
-            writer.U8(checked((byte)opener.Flags));
+            OpenerBytes.Write(writer, opener);
         }
     }
 
@@ -49,7 +48,7 @@ internal static class OpenerTable
             var host = At(hosts, reader.U16());
             var incarnation = At(incarnations, reader.U16());
             var session = At(sessions, reader.U16());
-            opens.Add((incarnation, new CheckpointProtocol.Opener(host, session, reader.U64(), (OpenFlags)reader.U8())));
+            opens.Add((incarnation, OpenerBytes.Read(ref reader, host, session)));
         }
 
         return opens;

@@ -199,8 +199,6 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
 
     private void TakeIn(OrderedChange change)
     {
-        if (change.Op is ContentOp.CreateSection { Owner: not null } created)
-            _ephemeral.Enqueue((change.Sequence, created.Id));
         if (change.Op is ContentOp.Write write)
             foreach (var element in write.Elements)
                 Touch(element, write, change);
@@ -218,6 +216,8 @@ public sealed class PendingSections(SectionTable table, int elementsMax = int.Ma
         var overlay = OverlayOf(id);
         if (overlay.Last == change.Sequence)
             return;
+        if (change.Op is ContentOp.CreateSection { Owner: not null })
+            _ephemeral.Enqueue((change.Sequence, id));
         overlay.Add(change.Op, change.Sequence, change.Op.DataBytes > bytesMax);
         Become(overlay, SectionOutline.After(overlay.Outline, change.Op, change.Sequence, change.WallTime));
     }

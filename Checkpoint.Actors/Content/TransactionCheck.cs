@@ -76,7 +76,7 @@ internal sealed class TransactionCheck
         List<ContentOp> changes = new(_transaction.Changes.Count);
         foreach (var (index, asked) in _transaction.Changes.Index())
         {
-            var change = asked is ContentOp.Set set ? _check.Resolve(set) : asked;
+            var change = Resolve(asked);
             var id = SectionOps.IdOf(change);
             var result = isNamed.At(id) || change is ContentOp.CreateSection { Id.IsDefault: true }
                 ? new(AisStatus.InvalidParam, $"section {id}: each change of a transaction needs a section of its own")
@@ -97,6 +97,14 @@ internal sealed class TransactionCheck
             DeletesAll = _transaction.DeletesAll && (_sections.Count > 0 || changes.Count > 0),
         };
         yield return new(ContentResult.Ok, concrete.IsEmpty ? null : concrete, _check.GrowthBytes);
+    }
+
+    private ContentOp Resolve(ContentOp asked)
+    {
+        if (asked is not ContentOp.CreateSection { Owner: { } owner } ephemeral)
+            return asked is ContentOp.Set set ? _check.Resolve(set) : asked;
+        var resolved = _check.Resolve(new(ephemeral.Id, ephemeral.Data, ephemeral.ExpirationTime));
+        return resolved is ContentOp.CreateSection create ? create with { Owner = owner } : resolved;
     }
 
     private static ContentVerdict Refused(ContentResult result, int index) => ContentVerdict.Refused(result with { ErroneousIndex = index });

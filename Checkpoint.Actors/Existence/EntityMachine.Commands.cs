@@ -100,7 +100,7 @@ internal sealed partial class EntityMachine
         else if (State.OpenedBy(key) is { } joined)
             Opened(joined.Id, open.Opener); // Asked again: the first answer was lost on its way.
         else
-            switch (Vacated(open).Decide(open, replica))
+            switch (_followers.Refusal(State, open, _now) ?? Vacated(open).Decide(open, replica))
             {
                 case CheckpointDecision.Refuse refuse:
                     Refuse(refuse.Status, refuse.Reason);
@@ -215,7 +215,20 @@ internal sealed partial class EntityMachine
     {
         if (Decided(State.Decide(unlink)) is not { } rows)
             yield break;
+        var life = State.Linked!;
         yield return Record(Spared(rows), AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
+        if (NameFollowers.AreAffected(life))
+        {
+            // The replicas refuse the calls of those programs, so they have to know it before the operator does.
+            yield return Ask(unlink.Deadline, life.Id, new ControlBody.MarkUnlinked());
+            _followers.Pause(After(UnlinkPause));
+            if (Outcome() is { Status: not (AisStatus.Ok or AisStatus.NotExist) } failure)
+            {
+                Refuse(AisStatus.Timeout, failure.Reason);
+                yield break;
+            }
+        }
+
         Done();
     }
 

@@ -59,7 +59,7 @@ internal sealed partial class EntityMachine
     private long PassivationTime =>
         IsLeaving && IsAtRest ? Math.Max(_now, _heldBackUntil)
         : IsAtRest && After(IdleMax, _usedAt) is var at && State.NextRetentionEnd > Saturating.Add(at, RetentionMin)
-            ? Math.Max(at, _heldBackUntil)
+            ? Math.Max(at, Math.Max(_heldBackUntil, _followers.PausedUntil))
             : AisTime.End;
 
     /// <summary>No roll call reaches a host that has stopped, so only a note can tell the next run what is open there.</summary>

@@ -36,6 +36,7 @@ internal sealed partial class EntityMachine
     private readonly CommandQueue _commands;
     private readonly AgentErrands _errands = new();
     private readonly RowHistory _memory = new();
+    private readonly NameFollowers _followers = new();
     private List<EntityEffect> _effects = [];
     private IEnumerator<Wait?>? _work;
     private Wait? _wait;
@@ -82,6 +83,9 @@ internal sealed partial class EntityMachine
 
     /// <summary>This run's host has yet to count the checkpoints that were lost before its start.</summary>
     public Func<bool> IsCountingLosses { get; init; } = () => false;
+
+    /// <summary>How long programs that follow the name leave it to the operator after an unlink.</summary>
+    public TimeSpan UnlinkPause { get; init; } = NameFollowers.DefaultPause;
 
     public long ViewNumber => _view.ViewNumber;
 
@@ -255,6 +259,8 @@ internal sealed partial class EntityMachine
                 yield return plan;
         if (!State.IsAbsent)
             yield return (_rows > _options.JournalRowsMax && !_errands.SetsRetention ? _now : AisTime.End, Shorten);
+        else if (_errands.IsEmpty && !_commands.AnyWaits && _followers.PausedUntil > _now)
+            yield return (_followers.PausedUntil, () => []); // The next run would not know of the pause.
         else if (_errands.IsEmpty && !_commands.AnyWaits)
             yield return (Math.Max(After(_options.AbsentLinger, _absentSince), State.Requests.Until), End); // The rows that go take along what was done.
         if (Phase == EntityPhase.Ready)

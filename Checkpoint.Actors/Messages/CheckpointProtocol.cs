@@ -76,6 +76,10 @@ public static class CheckpointProtocol
         /// <summary>An import has created the checkpoint with this open.</summary>
         internal bool IsImporter => Flags.HasFlag(OwnOpenFlags.KeepsImport | OpenFlags.Create);
 
+        internal bool FollowsName => Flags.HasFlag(OwnOpenFlags.FollowsName);
+
+        internal bool IsImporting => Flags.HasFlag(OwnOpenFlags.Imports);
+
         /// <summary>An operator's command, for which an imported checkpoint is not kept.</summary>
         internal bool IsVisitor => Flags.HasFlag(OwnOpenFlags.KeepsImport) && !IsImporter;
     }

@@ -51,6 +51,9 @@ public static class ReplicaAgentProtocol
 
         /// <inheritdoc cref="HostMessage.Change.WantsSequence"/>
         internal bool WantsSequence { get; init; }
+
+        /// <inheritdoc cref="HostMessage.Change.FollowsName"/>
+        internal bool FollowsName { get; init; }
     }
 
     public sealed record ChangeAnswer(ulong Number, ContentResult Result) : IReply
@@ -68,7 +71,11 @@ public static class ReplicaAgentProtocol
     /// Where the bytes of a read or a list are reserved before they are made; it goes back with the answer, and holds what an Ok answer has. Where it
     /// refuses them the answer is NO_MEMORY, to a list NO_RESOURCES. Null: not counted.
     /// </param>
-    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand;
+    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand
+    {
+        /// <inheritdoc cref="HostMessage.Change.FollowsName"/>
+        internal bool FollowsName { get; init; }
+    }
 
     public sealed record QueryAnswer(ulong Number, QueryResult Result, Reservation? Room = null) : IReply
     {
@@ -131,6 +138,9 @@ public static class ReplicaAgentProtocol
     {
         /// <inheritdoc cref="SessionProtocol.Track.OnlyForWaiters"/>
         public bool OnlyForWaiters { get; init; }
+
+        /// <inheritdoc cref="HostMessage.Change.FollowsName"/>
+        internal bool FollowsName { get; init; }
     }
 
     /// <summary>The same for who has been told everything up to a position, on whatever host. Answered by <see cref="Tracked"/>.</summary>
@@ -169,7 +179,11 @@ public static class ReplicaAgentProtocol
     }
 
     /// <summary>Pushed to trackers when the incarnation no longer exists here.</summary>
-    public sealed record Gone(IncarnationId Incarnation);
+    public sealed record Gone(IncarnationId Incarnation)
+    {
+        /// <summary>It is gone only for the handles that follow its name.</summary>
+        internal bool IsUnlinked { get; init; }
+    }
 
     // ---- existence: from CheckpointActors ----
 

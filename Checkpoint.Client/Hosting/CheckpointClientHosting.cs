@@ -59,7 +59,7 @@ public static class CheckpointClientHosting
     /// <summary>
     /// A checkpoint of the application's own, as a singleton: take an <see cref="ICheckpoint"/> by injection and call it. Its first call opens it, and creates it where it is
     /// new; <see cref="ICheckpoint.Incarnation"/> and <see cref="ICheckpoint.Attributes"/> are known from then on. It is closed when the
-    /// application is disposed of.
+    /// application is disposed of. After an unlink it follows the name, and each of its subscriptions has a handle of its own.
     /// </summary>
     /// <param name="attributes">
     /// As of <see cref="CheckpointOwner.OpenAsOwnerAsync"/>. An existing checkpoint is opened, and raised to them, as the application starts.

@@ -1,15 +1,20 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 
 namespace Checkpoint.Client;
 
 /// <summary>
 /// A checkpoint that belongs to an application: the first call opens it, and creates it where it is new. An attempt that fails is told to those who waited for it, and the
-/// next call makes another. When the checkpoint went with its last host, it is made anew.
+/// next call makes another. When the checkpoint is unlinked or went with its last host, the name is opened again.
 /// </summary>
 internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName name, CheckpointAttributes? attributes) : ICheckpoint
 {
-    private readonly Lock _gate = new();
-    private Task<ICheckpoint>? _opened;
+    private readonly NamedHandle _handle = new(
+        client, () => (attributes is null ? client.OpenAsItIsAsync(name) : client.OpenFollowingAsync(name, attributes)).AsTask());
+
+    private readonly ConcurrentDictionary<NamedChanges, bool> _subscriptions = [];
+
+    public ICheckpointClient Client => client;
 
     public CheckpointName Name => name;
 
@@ -17,9 +22,8 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
 
     public CheckpointAttributes Attributes => Present.Attributes;
 
-    private ICheckpoint Present => _opened is { IsCompletedSuccessfully: true } opened
-        ? opened.Result
-        : throw new InvalidOperationException($"{name} is not open yet: the first call opens it");
+    private ICheckpoint Present =>
+        _handle.Last ?? throw new InvalidOperationException($"{name} is not open yet: the first call opens it");
 
     public ValueTask SetAsync(
         SectionId id, ReadOnlyMemory<byte> data, SectionExpiration expiration = default, SectionPosition? ifPosition = null, CancellationToken cancel = default) =>
@@ -89,41 +93,122 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
     public async IAsyncEnumerable<SectionInfo> SectionsAsync(
         SectionsChosen chosen = SectionsChosen.Any, DateTimeOffset? time = null, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        await GetStatusAsync(cancel).ConfigureAwait(false); // Opens it anew where that is needed: half an enumeration cannot be begun again.
-        await foreach (var section in Present.SectionsAsync(chosen, time, cancel).ConfigureAwait(false))
-            yield return section;
+        // Half an enumeration cannot be begun again.
+        var own = await DoAsync(own => RequireLinkedAsync(own, cancel), cancel).ConfigureAwait(false);
+        var sections = own.SectionsAsync(chosen, time, cancel).GetAsyncEnumerator(cancel);
+        await using (sections.ConfigureAwait(false))
+        {
+            while (await MoveAsync(sections).ConfigureAwait(false))
+                yield return sections.Current;
+        }
     }
 
-    public ValueTask<ICheckpointChanges> ChangesAsync(CancellationToken cancel = default) => DoAsync(own => own.ChangesAsync(cancel), cancel);
+    public ValueTask<ICheckpointChanges> ChangesAsync(CancellationToken cancel = default) =>
+        DoAsync(own => SubscribeAsync(own, null, cancel), cancel);
 
     public ValueTask<ICheckpointChanges> ChangesAsync(SectionPosition after, CancellationToken cancel = default) =>
-        DoAsync(own => own.ChangesAsync(after, cancel), cancel);
+        DoAsync(own => SubscribeAsync(own, after, cancel), cancel);
 
     public ValueTask SynchronizeAsync(TimeSpan? timeout = null, CancellationToken cancel = default) => DoAsync(own => own.SynchronizeAsync(timeout, cancel), cancel);
 
     public ValueTask<CheckpointStatus> GetStatusAsync(CancellationToken cancel = default) => DoAsync(own => own.GetStatusAsync(cancel), cancel);
 
-    public ValueTask SetRetentionAsync(TimeSpan retention, CancellationToken cancel = default) => DoAsync(own => own.SetRetentionAsync(retention, cancel), cancel);
+    public ValueTask SetRetentionAsync(TimeSpan retention, CancellationToken cancel = default) =>
+        ControlAsync(own => own.SetRetentionAsync(retention, cancel), cancel);
 
     public ValueTask RaiseLimitsAsync(CheckpointLimits limits, CancellationToken cancel = default) =>
-        DoAsync(own => own.RaiseLimitsAsync(limits, cancel), cancel);
+        ControlAsync(own => own.RaiseLimitsAsync(limits, cancel), cancel);
 
-    public ValueTask SetActiveReplicaAsync(CancellationToken cancel = default) => DoAsync(own => own.SetActiveReplicaAsync(cancel), cancel);
+    public ValueTask SetActiveReplicaAsync(CancellationToken cancel = default) =>
+        ControlAsync(own => own.SetActiveReplicaAsync(cancel), cancel);
 
     /// <summary>A call after it opens the checkpoint again.</summary>
     public async ValueTask CloseAsync(CancellationToken cancel = default)
     {
-        if (_opened is not { IsFaulted: false, IsCanceled: false } opened)
+        await CloseSubscriptionsAsync().ConfigureAwait(false);
+        if (_handle.Current is not { } opened)
             return;
         await (await opened.WaitAsync(cancel).ConfigureAwait(false)).CloseAsync(cancel).ConfigureAwait(false);
-        Forget(opened);
+        _handle.Drop(opened);
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (_opened is { IsCompletedSuccessfully: true } opened)
-            await opened.Result.DisposeAsync().ConfigureAwait(false);
+        await CloseSubscriptionsAsync().ConfigureAwait(false);
+        if (_handle.Current is not { IsCompletedSuccessfully: true } opened)
+            return;
+        await opened.Result.DisposeAsync().ConfigureAwait(false);
+        _handle.Drop(opened);
     }
+
+    public Task<ICheckpoint> Open() => _handle.Open();
+
+    /// <summary>Throws BAD_HANDLE if the checkpoint is unlinked.</summary>
+    private static async ValueTask<ICheckpoint> RequireLinkedAsync(ICheckpoint own, CancellationToken cancel)
+    {
+        try
+        {
+            await own.GetStatusAsync(cancel).ConfigureAwait(false);
+        }
+        catch (CheckpointException inactive) when (inactive.Status == AisStatus.NotExist)
+        {
+            // A collocated checkpoint has no status while it lacks an active replica.
+        }
+
+        return own;
+    }
+
+    /// <summary>For the calls that the hosts do not refuse with BAD_HANDLE after an unlink.</summary>
+    private ValueTask ControlAsync(Func<ICheckpoint, ValueTask> call, CancellationToken cancel) =>
+        DoAsync(async own => await call(await RequireLinkedAsync(own, cancel).ConfigureAwait(false)).ConfigureAwait(false), cancel);
+
+    private async ValueTask<bool> MoveAsync(IAsyncEnumerator<SectionInfo> sections)
+    {
+        try
+        {
+            return await sections.MoveNextAsync().ConfigureAwait(false);
+        }
+        catch (CheckpointException lost) when (_handle.IsLost(lost))
+        {
+            throw new CheckpointException(AisStatus.TryAgain, $"{lost.Reason}: begin the iteration again");
+        }
+    }
+
+    private async ValueTask<ICheckpointChanges> SubscribeAsync(ICheckpoint own, SectionPosition? after, CancellationToken cancel)
+    {
+        // With the protocol of 0.9, the application's writes may go to an unlinked checkpoint, which no second handle can open.
+        if (own is SessionCheckpoint { FollowsName: false } && !await IsNamedAsync(own, cancel).ConfigureAwait(false))
+            return await (after is { } position ? own.ChangesAsync(position, cancel) : own.ChangesAsync(cancel)).ConfigureAwait(false);
+
+        var changes = new NamedChanges(client, new(client, OpenAnotherAsync), ended => _subscriptions.TryRemove(ended, out _));
+        try
+        {
+            await changes.BeginAsync(after, cancel).ConfigureAwait(false);
+        }
+        catch
+        {
+            await changes.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+
+        _subscriptions[changes] = true;
+        return changes;
+    }
+
+    private async Task<bool> IsNamedAsync(ICheckpoint own, CancellationToken cancel) =>
+        (await client.ListAsync(cancel).ConfigureAwait(false)).All(info => info.Incarnation != own.Incarnation || !info.IsUnlinked);
+
+    /// <summary>The application's own handle moves first, because only that one creates the checkpoint and raises its limits.</summary>
+    private Task<ICheckpoint> OpenAnotherAsync() => DoAsync<ICheckpoint>(
+        async own =>
+        {
+            await RequireLinkedAsync(own, CancellationToken.None).ConfigureAwait(false);
+            return await client.TryOpenFollowingAsync(name, CancellationToken.None).ConfigureAwait(false)
+                ?? throw new CheckpointException(AisStatus.BadHandle, $"{name} was deleted while it was being opened");
+        },
+        CancellationToken.None).AsTask();
+
+    private Task CloseSubscriptionsAsync() => Task.WhenAll(_subscriptions.Keys.Select(changes => changes.CloseAsync().AsTask()));
 
     private async ValueTask DoAsync(Func<ICheckpoint, ValueTask> call, CancellationToken cancel) => await DoAsync(
         async own =>
@@ -133,7 +218,7 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
         },
         cancel).ConfigureAwait(false);
 
-    /// <summary>BAD_HANDLE: the checkpoint is gone, and nothing was done. The call is made once more, at a new one.</summary>
+    /// <summary>BAD_HANDLE: the checkpoint is gone or unlinked, and nothing was done. The call is made once more, at a new one.</summary>
     private async ValueTask<T> DoAsync<T>(Func<ICheckpoint, ValueTask<T>> call, CancellationToken cancel)
     {
         var opened = Open();
@@ -141,27 +226,11 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
         {
             return await call(await opened.WaitAsync(cancel).ConfigureAwait(false)).ConfigureAwait(false);
         }
-        catch (CheckpointException e) when (e.Status == AisStatus.BadHandle && client.Status != ConnectionStatus.Closed)
+        catch (CheckpointException e) when (_handle.IsLost(e))
         {
-            Forget(opened);
+            _handle.Drop(opened);
         }
 
         return await call(await Open().WaitAsync(cancel).ConfigureAwait(false)).ConfigureAwait(false);
-    }
-
-    /// <summary>One attempt for all who wait for it, so none of them can cancel it.</summary>
-    public Task<ICheckpoint> Open()
-    {
-        lock (_gate)
-            return _opened is null or { IsFaulted: true } or { IsCanceled: true } ? _opened = OpenAnewAsync().AsTask() : _opened;
-    }
-
-    private ValueTask<ICheckpoint> OpenAnewAsync() =>
-        attributes is null ? client.OpenAsItIsAsync(name) : client.OpenAsOwnerAsync(name, attributes);
-
-    private void Forget(Task<ICheckpoint> opened)
-    {
-        lock (_gate)
-            _opened = _opened == opened ? null : _opened;
     }
 }

@@ -15,6 +15,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   view a b unseen                    the same, but it never serves where the entity has run so far
 ///   open p at a [create [RETENTION]]   a program opens it; milliseconds from the last close until it goes, 0 without it
 ///   close p      unlink p              a program that opened it asks  again unlink p that call once more, as one whose answer was lost
+///   follow p at a [create]             it opens as one that follows the name; with "restore" it opens as an import
 ///   begin p at a                       its session knows of an open that has not come to the entity; open p at a sends it
 ///   joined q as p                      an earlier run has answered that open: q has what p has, and takes no other answer
 ///   hold a                             that host's answers to roll calls wait until "deliver"
@@ -101,6 +102,14 @@ internal sealed class EntityLanguage : ITranscriptLanguage
             case ["import", var program, "at", var host]:
                 Begin(program, host, OwnOpenFlags.KeepsImport);
                 Run(["open", program, "at", host, "create"], line);
+                break;
+            case ["follow", var program, .. var rest]:
+                Begin(program, rest[1], OwnOpenFlags.FollowsName);
+                Run(["open", program, .. rest], line);
+                break;
+            case ["restore", var program, .. var rest]:
+                Begin(program, rest[1], OwnOpenFlags.Imports);
+                Run(["open", program, .. rest], line);
                 break;
             case ["visit", var program, "at", var host]:
                 Begin(program, host, OwnOpenFlags.KeepsImport);

@@ -80,7 +80,8 @@ public interface ICheckpoint : IAsyncDisposable
     /// Subscribers are told <see cref="SectionChangeKind.OwnerEnded"/>. Until then it is an ordinary section to everybody, C programs included. It outlasts its
     /// handle, but is no opener: the checkpoint's retention runs without it.
     /// A client that moves to another host has a new session, and the application has to create the section again. The old session may last some seconds longer: after
-    /// EXIST, try again when its end is told. Change the content with <see cref="OverwriteAsync"/>; <see cref="SetAsync"/> would create an ordinary section where it is gone.
+    /// EXIST, try again when its end is told.
+    /// With host protocol 11, each write of this client that creates it again makes it ephemeral, until the client deletes it.
     /// For one active program use <c>RunAsActiveAsync</c>: it also stops a program that is cut off.
     /// </summary>
     /// <param name="id">The empty id asks the service to choose one.</param>

@@ -49,11 +49,12 @@ internal sealed class CheckpointXmlRepository(SharedCheckpoint shared, CacheLog 
 
     public void Dispose() => _stop.Cancel();
 
-    /// <summary>Stores what an earlier checkpoint had and this one lacks, and reads all. What was deleted from this one on purpose stays deleted.</summary>
+    /// <summary>Stores what an earlier checkpoint had and this one lacks, and reads all. What was deleted or unlinked stays deleted.</summary>
     private async ValueTask<List<ReadOnlyMemory<byte>>> SynchronizeAsync(ICheckpoint checkpoint)
     {
         var before = _copies.ToArray();
-        var lost = before.Where(known => known.Value.SeenIn != checkpoint.Incarnation);
+        var lost = before.Where(known => known.Value.SeenIn != checkpoint.Incarnation)
+            .Where(known => !shared.WasUnlinked(known.Value.SeenIn));
         foreach (var (id, copy) in lost.OrderBy(known => !known.Value.Xml.Span.StartsWith("<revocation"u8))) // Nobody may see a revoked key without its revocation.
             if (await checkpoint.TryCreateSectionAsync(id, copy.Xml).ConfigureAwait(false))
                 log.Restored(id, checkpoint.Name);

@@ -5,7 +5,8 @@ using Checkpoint.Transport.Threads;
 namespace Checkpoint.Caching;
 
 /// <summary>
-/// A checkpoint that all callers of this process share. It is opened, and created where it is new, by the first call, and again when it went with its last host.
+/// A checkpoint that all callers of this process share. It is opened, and created where it is new, by the first call, and again
+/// when it was unlinked or went with its last host.
 /// Each open raises its limits and its retention to <paramref name="attributes"/>. It is closed with the client.
 /// </summary>
 internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName name, CheckpointAttributes attributes, TimeProvider clock, CacheLog log)
@@ -15,8 +16,8 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    private readonly Lock _gate = new();
-    private Task<ICheckpoint>? _opened;
+    private readonly NamedHandle _handle = new(
+        client, () => BlockingCalls.RunOn(WorkerThreads.Shared, () => client.OpenFollowingAsync(name, attributes, log.NotAsConfigured)));
 
     public bool IsClosed => client.Status == ConnectionStatus.Closed;
 
@@ -36,7 +37,7 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
             catch (CheckpointException e) when (MayPass(e))
             {
                 if (e.Status == AisStatus.BadHandle)
-                    Forget(opened);
+                    _handle.Drop(opened, e);
                 if (clock.GetElapsedTime(began) >= Patience)
                     throw;
             }
@@ -48,20 +49,9 @@ internal sealed class SharedCheckpoint(ICheckpointClient client, CheckpointName 
         BlockingCalls.Wait(Task.Delay(Pause, BlockingCalls.AreOn ? ClientClock.For(clock) : clock, cancel));
 
     /// <summary>The handle is gone with the checkpoint, unless the client itself has ended.</summary>
-    private bool MayPass(CheckpointException e) => e.Status.IsOutage() || (e.Status == AisStatus.BadHandle && !IsClosed);
+    private bool MayPass(CheckpointException e) => e.Status.IsOutage() || _handle.IsLost(e);
 
-    /// <summary>One open for all who wait for it, so none of them can cancel it.</summary>
-    public Task<ICheckpoint> Open()
-    {
-        lock (_gate)
-            return _opened is null or { IsFaulted: true } or { IsCanceled: true } ? _opened = BlockingCalls.RunOn(WorkerThreads.Shared, OpenAsync) : _opened;
-    }
+    public Task<ICheckpoint> Open() => _handle.Open();
 
-    private void Forget(Task<ICheckpoint> opened)
-    {
-        lock (_gate)
-            _opened = _opened == opened ? null : _opened;
-    }
-
-    private ValueTask<ICheckpoint> OpenAsync() => client.OpenAsOwnerAsync(name, attributes, log.NotAsConfigured);
+    public bool WasUnlinked(IncarnationId incarnation) => _handle.WasUnlinked(incarnation);
 }

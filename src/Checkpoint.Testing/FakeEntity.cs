@@ -23,7 +23,10 @@ internal sealed class FakeEntity : IAsker
     {
         (_host, _openers) = (host, openers);
         var resident = options with { PassivateAfter = TimeSpan.MaxValue }; // There would be no rows to start from again.
-        _machine = new EntityMachine(FakeHost.Self, resident, () => new IncarnationId(Guid.NewGuid()), new RefusedUnlinks()); // No call comes twice here.
+        _machine = new EntityMachine(FakeHost.Self, resident, () => new IncarnationId(Guid.NewGuid()), new RefusedUnlinks())
+        {
+            UnlinkPause = TimeSpan.Zero, // No import follows here, and the test's clock may stand still.
+        };
         Step(new EntityInput.Recovered([], 0));
     }
 

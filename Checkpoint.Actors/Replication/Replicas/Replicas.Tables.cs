@@ -106,6 +106,14 @@ internal sealed partial class Replicas
         replica.Trackers.Clear();
     }
 
+    private void TellOfUnlink(Replica replica)
+    {
+        if (!replica.IsTracked)
+            return;
+        foreach (var (tracker, _) in replica.Trackers.Where(entry => entry.Value.FollowsName))
+            context.Out(new MachineOutput.Push(tracker, new ReplicaAgentProtocol.Gone(replica.Id) { IsUnlinked = true }));
+    }
+
     /// <summary>Makes a small table from its only piece.</summary>
     private void MakeAtOnce(Replica replica, ReadOnlyMemory<byte> piece) => HoldFilled(replica, () =>
     {

@@ -337,6 +337,8 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
         Applied?.Invoke(replica, entry);
         SaverOf(replica)?.OnChanged(replica);
         TellWaiters(replica);
+        if (entry.Body is LogBody.Unlinked)
+            TellOfUnlink(replica);
         return entry.Sequence > replica.StartEnd && Act(replica, entry);
     }
 

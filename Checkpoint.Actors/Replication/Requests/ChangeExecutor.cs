@@ -98,6 +98,8 @@ internal sealed class ChangeExecutor(
             replica.Orderer?.ExpireIfBehind();
         if (replica.IsSetAside)
             return (SetAsideText.Result(replica), 0);
+        if (change.FollowsName && replica.State.Unlinked)
+            return (new(AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name)), 0);
         if (MoveRefusal(replica, change.Op) is { } moved)
             return (moved, 0);
         if (change.Term is { } term && TermCheck.Refusal(replicas, replica, term) is { } fenced)
@@ -120,12 +122,21 @@ internal sealed class ChangeExecutor(
             limitRefusals.OnNoSpace(replica, op, result.ErroneousIndex);
         if (concrete is null)
             return (result, 0);
+        if (concrete is ContentOp.Transaction { CreatesEphemeral: true } creating)
+            concrete = OwnedBy(creating, _fencing.Owner(replica, change.Session, host));
         limitRefusals.OnUpdate(replica.Id, concrete);
         var orderer = replica.Orderer!;
         var entry = orderer.Order(new LogBody.Content(concrete, change.Session, change.Handle, change.Number));
         quota.Count(entry, orderer);
         quota.CountHoles(replica, entry, growth);
         return (result, entry.Sequence);
+    }
+
+    private static ContentOp.Transaction OwnedBy(ContentOp.Transaction transaction, SectionOwner owner)
+    {
+        return transaction with { Changes = [.. transaction.Changes.Select(Own)] };
+
+        ContentOp Own(ContentOp op) => op is ContentOp.CreateSection { Owner: not null } create ? create with { Owner = owner } : op;
     }
 
     /// <returns>What checks so many more elements.</returns>
@@ -253,6 +264,7 @@ internal sealed class ChangeExecutor(
             Past = change.Past,
             NeedsNoActive = change.NeedsNoActive,
             Term = change.Term,
+            FollowsName = change.FollowsName,
             WantsSequence = change.WantsSequence,
         };
         Enter(replica, new ChangeRequest(context, null, command, caller: null, tenure: change.Tenure)

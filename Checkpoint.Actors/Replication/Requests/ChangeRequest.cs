@@ -63,6 +63,7 @@ internal sealed class ChangeRequest(
     {
         NeedsNoActive = command.NeedsNoActive,
         Term = command.Term,
+        FollowsName = command.FollowsName,
         WantsSequence = command.WantsSequence,
         Window = InWindow is { } node ? new(node.Previous?.Value.Command.Number ?? 0, node.List!.First!.Value.Command.Number) : null,
     };

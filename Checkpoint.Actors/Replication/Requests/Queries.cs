@@ -31,6 +31,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     {
         if (!recovery.IsStarted || replicas.Find(incarnation) is not { IsFull: true, IsDeleted: false, Table: { } table } replica)
             return false;
+        if (replica.State.Unlinked)
+            return false; // Only the session knows whether the handle follows the name.
         if (!replica.IsSynchronous && (replica.LacksActive || replica.Orderer is not { IsCurrent: true }))
             return false;
         foreach (var element in elements)
@@ -223,6 +225,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             else
                 requests.Hold(query); // Perhaps a later view has it.
         }
+        else if (query.FollowsName && replica.State.Unlinked)
+            query.Answer(new ContentResult(AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name)));
         else if (replica is { IsSynchronous: true, IsFull: true, IsSetAside: false } && query.Body is not QueryBody.Synchronize)
             ServeStable(query, replica);
         else if (query.Body is ReplicaAgentProtocol.TakeSnapshot or ReplicaAgentProtocol.ScanLocal)
@@ -351,7 +355,7 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     /// <summary>Fills the shared-memory cache. A read comes here whenever <see cref="TryRead"/> could not take it, as on a busy host.</summary>
     private static void Show(QueryRequest query, Replica replica)
     {
-        if (query.IsRemote || replica is not { IsDeleted: false, Shown: { } shown })
+        if (query.IsRemote || replica is not { IsDeleted: false, State.Unlinked: false, Shown: { } shown })
             return;
         IReadOnlyList<SectionId> ids = query.Body switch
         {

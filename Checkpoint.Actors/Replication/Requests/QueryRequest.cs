@@ -11,6 +11,8 @@ internal sealed class QueryRequest(MachineContext context, Queries queries, Repl
 
     public QueryBody Body => command.Body;
 
+    public bool FollowsName => command.FollowsName;
+
     /// <summary>Where the bytes of the answer are reserved; null: they are not counted here.</summary>
     public Reservation? Room => command.Room;
 

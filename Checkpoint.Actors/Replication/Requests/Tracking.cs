@@ -11,6 +11,8 @@ internal sealed class Tracking(MachineContext context, Replicas replicas, ViewSt
     {
         if (replicas.Find(track.Incarnation) is not { } replica)
             Refuse(track, caller, recovery.IsStarted && !recovery.IsRecovering ? AisStatus.NotExist : AisStatus.TryAgain, "no such incarnation here");
+        else if (track.FollowsName && replica.State.Unlinked)
+            Refuse(track, caller, AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name));
         else if (!replica.IsFull)
             Refuse(track, caller, AisStatus.TryAgain, "this host's replica is catching up");
         else if (replica.IsSetAside)
@@ -28,6 +30,8 @@ internal sealed class Tracking(MachineContext context, Replicas replicas, ViewSt
 
     private void Answer(Track track, object caller, Replica replica)
     {
+        if (track.FollowsName)
+            replica.Trackers[caller] = replica.Trackers[caller] with { FollowsName = true }; // The handles of a session share one tracker.
         if (track is not TrackFrom from)
             context.Reply(caller, Done.Ok(track.Number));
         else if (from.After is not { } after)

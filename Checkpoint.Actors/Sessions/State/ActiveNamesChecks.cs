@@ -9,6 +9,8 @@ internal static class ActiveNamesChecks
     /// <param name="name">Of the checkpoint that the command is about.</param>
     public static Refusal? Check(Command command, CheckpointName? name)
     {
+        if (ActiveNames.Checkpoint.Equals(name) && command is Change { Op: ContentOp.Transaction { CreatesEphemeral: true } })
+            return Refusal.Invalid("a transaction cannot claim a leadership");
         if (command is not (Open { Attributes: not null } or Unlink or SetRetention or RaiseLimits) || !ActiveNames.Checkpoint.Equals(name))
             return null;
         if (command is RaiseLimits)

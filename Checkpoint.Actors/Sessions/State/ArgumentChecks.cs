@@ -98,6 +98,8 @@ public static class ArgumentChecks
         for (var index = 0; index < transaction.Changes.Count; index++)
         {
             var change = transaction.Changes[index];
+            if (change is ContentOp.CreateSection { Owner: not null, Id.IsDefault: false } ephemeral)
+                change = new ContentOp.Set(ephemeral.Id, ephemeral.Data, ephemeral.ExpirationTime);
             var refusal = change switch
             {
                 ContentOp.CreateSection { Owner: null } create => CheckTag(create.Tag),

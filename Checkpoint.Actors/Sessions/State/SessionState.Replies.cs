@@ -100,12 +100,15 @@ public sealed partial class SessionState
     /// <summary>A tracked checkpoint does not exist any more: nothing follows the gap without end that its trackers get.</summary>
     public void Receive(ReplicaAgentProtocol.Gone gone, List<SessionEffect> effects)
     {
-        foreach (var handle in Trackers(gone.Incarnation).ToList())
+        foreach (var handle in Trackers(gone.Incarnation).Where(handle => !gone.IsUnlinked || handle.Opener.FollowsName).ToList())
         {
             handle.StopTracking();
             effects.Add(new SessionEffect.ToClient(new Gap(handle.Id, long.MaxValue)));
             ReportIgnoredGap(handle, effects);
         }
+
+        if (gone.IsUnlinked && !Trackers(gone.Incarnation).Any())
+            effects.Add(Agent(new ReplicaAgentProtocol.Untrack(NextNumber(), gone.Incarnation)));
     }
 
     private void ReportIgnoredGap(OpenHandle handle, List<SessionEffect> effects)

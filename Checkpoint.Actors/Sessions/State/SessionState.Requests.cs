@@ -92,6 +92,13 @@ public sealed partial class SessionState
     {
         if (command is Commit or LookupLocal or CatchUp)
             return Require(ProtocolFor.Standbys, "a leader's writes, positions of writes and a follower's questions");
+        if (command is Change { Op: ContentOp.Transaction { CreatesEphemeral: true } } && ClusterProtocol() < ProtocolFor.Standbys)
+        {
+            return ClusterProtocol() == 0
+                ? new Refusal(AisStatus.TryAgain, $"{host} has no view yet")
+                : new Refusal(AisStatus.NotSupported, "an ephemeral section in a transaction needs 'checkpoint upgrade'");
+        }
+
         var flags = (command as Open)?.Flags ?? (command as Attach)?.Flags ?? OpenFlags.None;
         return (flags & OwnOpenFlags.All) == 0 ? null : Require(ProtocolFor.RetentionFlags, $"open flags {(uint)flags}");
     }
@@ -217,6 +224,7 @@ public sealed partial class SessionState
             {
                 Past = rules.PastExpiration,
                 WantsPrimary = WantsPrimary,
+                FollowsName = handle.Opener.FollowsName,
                 NeedsNoActive = rules.CreatesWithoutActive && change.Op is ContentOp.CreateSection,
                 Term = (change as Commit)?.Term,
                 WantsSequence = change is Commit,
@@ -234,9 +242,7 @@ public sealed partial class SessionState
             IterationInitialize initialize => Query(pending, new QueryBody.List(initialize.Chosen, initialize.Time)),
             IterationNext => Query(pending, new QueryBody.DescribeSections(pending.Slice)),
             ReportMissedChanges report => Agent(new ReplicaAgentProtocol.ReportMissedChanges(number, report.Name, ClientName, report.Cause)),
-            TrackAndCompare => Agent(new ReplicaAgentProtocol.TrackFrom(number, handle!.Incarnation, After: null)),
-            TrackFrom track => Agent(new ReplicaAgentProtocol.TrackFrom(number, handle!.Incarnation, track.After)),
-            Track { On: true } track => Agent(new ReplicaAgentProtocol.Track(number, handle!.Incarnation) { OnlyForWaiters = track.OnlyForWaiters }),
+            Track { On: true } track => Agent(TrackOf(track, number, handle!.Incarnation) with { FollowsName = handle.Opener.FollowsName }),
             Track => Agent(new ReplicaAgentProtocol.Untrack(number, handle!.Incarnation)),
             RaiseLimits raise => Agent(new ReplicaAgentProtocol.Control(
                 number, handle!.Incarnation, new ControlBody.Raise(raise.Limits), pending.Deadline)),
@@ -263,7 +269,18 @@ public sealed partial class SessionState
     private static long SizeOf(IReadOnlyList<SectionId> slice) => 256 + slice.Sum(section => 27L + section.Length);
 
     private static SessionEffect.ToAgent Query(PendingRequest pending, QueryBody body) => Agent(new ReplicaAgentProtocol.Query(
-        pending.Number, pending.Handle!.Incarnation, body, pending.Deadline, pending.Command is IterationNext ? null : pending.Room));
+        pending.Number, pending.Handle!.Incarnation, body, pending.Deadline, pending.Command is IterationNext ? null : pending.Room)
+    {
+        // A follower learns of an unlink from its stream.
+        FollowsName = pending.Handle.Opener.FollowsName && pending.Command is not (ScanLocal or LookupLocal or CatchUp),
+    });
+
+    private static ReplicaAgentProtocol.Track TrackOf(Track track, ulong number, IncarnationId incarnation) => track switch
+    {
+        TrackAndCompare => new ReplicaAgentProtocol.TrackFrom(number, incarnation, After: null),
+        TrackFrom from => new ReplicaAgentProtocol.TrackFrom(number, incarnation, from.After),
+        _ => new ReplicaAgentProtocol.Track(number, incarnation) { OnlyForWaiters = track.OnlyForWaiters },
+    };
 
     private static SessionEffect.ToAgent Agent(ReplicaAgentProtocol.ICommand command) => new(command);
 
@@ -339,7 +356,8 @@ public sealed partial class SessionState
     /// <summary>A client gives up what is its own, whatever it says.</summary>
     private ContentOp Own(ContentOp op) => op is ContentOp.DeleteEphemeral delete ? delete with { Session = id } : op;
 
-    private static bool IsEphemeral(Command command) => command is Change { Op: ContentOp.CreateSection { Owner: not null } };
+    private static bool IsEphemeral(Command command) =>
+        command is Change { Op: ContentOp.CreateSection { Owner: not null } or ContentOp.Transaction { CreatesEphemeral: true } };
 
     private CheckpointName? NameOf(Command command) => command switch
     {

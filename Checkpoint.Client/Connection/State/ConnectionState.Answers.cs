@@ -88,6 +88,9 @@ internal sealed partial class ConnectionState
             case AisStatus.NotExist when command is SessionProtocol.Track:
                 EndTracking(handle, AisStatus.BadHandle, "the checkpoint is gone: nothing will follow", effects);
                 break;
+            case AisStatus.BadHandle when command is SessionProtocol.Track && OwnOpenFlags.IsUnlinked(answer.Reason):
+                EndTracking(handle, answer.Status, answer.Reason!, effects);
+                break;
             case AisStatus.Library when command is SessionProtocol.Track:
                 EndTracking(handle, answer.Status, $"{HostName} cannot report changes: {answer.Reason}", effects);
                 break;

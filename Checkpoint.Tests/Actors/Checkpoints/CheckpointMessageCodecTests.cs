@@ -57,6 +57,19 @@ public sealed class CheckpointMessageCodecTests
         }
     }
 
+    [Fact(DisplayName = "Open flags beyond the first byte reach the entity, in a command and in a roll call")]
+    public void Wide_flags()
+    {
+        var opener = OnA with { Flags = OnA.Flags | OwnOpenFlags.FollowsName | OwnOpenFlags.Imports };
+
+        Assert.Equal(opener, Copy(Some.Open(opener)).Opener);
+        Assert.Equal(opener, Copy(new Present(Name, 15, 16, A, 3, [new OpenPresent(default, opener)])).Opens[0].Opener);
+
+        static T Copy<T>(T message)
+            where T : class =>
+            (T)CheckpointMessageCodec.Decode(CheckpointMessageCodec.ManifestOf(message), CheckpointMessageCodec.Encode(message, Now), Now);
+    }
+
     [Fact(DisplayName = "A raise of the retention has its own manifest")]
     public void Raise()
     {

@@ -62,7 +62,8 @@ public sealed class SessionCheckTests
     public void Own_flags()
     {
         var driver = new SessionDriver(protocol: ProtocolFor.RetentionFlags - 1);
-        foreach (var flag in new[] { OwnOpenFlags.KeepsImport, OwnOpenFlags.RaisesRetention })
+        OpenFlags[] flags = [OwnOpenFlags.KeepsImport, OwnOpenFlags.RaisesRetention, OwnOpenFlags.FollowsName, OwnOpenFlags.Imports];
+        foreach (var flag in flags)
             Assert.Equal(AisStatus.NotSupported, driver.Refused(new Open("safCkpt=a", OpenFlags.Write | flag, null)));
     }
 

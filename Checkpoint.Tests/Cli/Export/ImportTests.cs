@@ -41,8 +41,12 @@ public sealed class ImportTests : IDisposable
     public async Task Existing(string message, params string[] options)
     {
         // No host keeps a checkpoint without retention open by itself, so the command does not wait for that.
-        await using var host = FakeGateway.Answering(command =>
-            command is SessionProtocol.ShowCheckpoint ? Samples.Detail with { RetentionDuration = 0 } : UsualAnswer(command));
+        await using var host = new FakeGateway(request => request.Command switch
+        {
+            SessionProtocol.ShowCheckpoint => [Ok(request, Samples.Detail with { RetentionDuration = 0 })],
+            SessionProtocol.Open => [new SessionProtocol.Answer(request.Id, AisStatus.Busy, "a program has it open")],
+            var command => [Ok(request, UsualAnswer(command))],
+        });
 
         var run = await CliRun.OfAsync(["import", _file.Path, .. options, "--socket", host.Path]);
 
@@ -50,7 +54,7 @@ public sealed class ImportTests : IDisposable
         Assert.StartsWith($"checkpoint: {message}", run.Error);
         Assert.All(host.Received, command => Assert.True(
             command is SessionProtocol.GetNodeStatus or SessionProtocol.GetNodeHosts or SessionProtocol.ListCheckpoints
-                or SessionProtocol.ShowCheckpoint or MirrorProtocol.GetMirrors));
+                or SessionProtocol.ShowCheckpoint or MirrorProtocol.GetMirrors or SessionProtocol.Open { Attributes: null }));
     }
 
     [Theory(DisplayName = "A cluster below the oldest protocol is refused with the step to take, and is asked nothing else")]
@@ -77,7 +81,8 @@ public sealed class ImportTests : IDisposable
 
         Assert.Equal(ExitCode.Refused, run.ExitCode);
         Assert.StartsWith("checkpoint: SA_AIS_ERR_NO_SPACE: words: full", run.Error);
-        Assert.Equal(new SessionProtocol.Unlink(Samples.Words), host.Received.Last());
+        Assert.Equal(new SessionProtocol.Unlink(Samples.Words), host.Received.SkipLast(1).Last());
+        Assert.IsType<SessionProtocol.Close>(host.Received.Last());
     }
 
     [Fact(DisplayName = "Sections that are refused for now are sent again")]

@@ -61,7 +61,8 @@ internal sealed class LeaseSession
         var client = await setup.Connect().ConfigureAwait(false);
 
         // An operator may have raised the limits.
-        var leases = await client.TryOpenAsync(Name).ConfigureAwait(false) ?? await client.OpenOrCreateAsync(Name).ConfigureAwait(false);
+        var leases = await client.TryOpenFollowingAsync(Name, CancellationToken.None).ConfigureAwait(false)
+            ?? await CheckpointOwner.FollowNameAsync(access => client.OpenOrCreateAsync(Name, access: access)).ConfigureAwait(false);
         try
         {
             var sessions = new SessionList(leases, setup.Clock);
@@ -82,9 +83,11 @@ internal sealed class LeaseSession
 
     public bool IsInEpoch(SectionPosition written) => GracePeriod.EpochOf(written) == _epoch;
 
-    /// <summary>The handle of an unlinked checkpoint keeps working, while nodes that start later get a new checkpoint.</summary>
+    /// <summary>With the protocol of 0.9, the handle of an unlinked checkpoint keeps working, while later nodes get a new one.</summary>
     public bool IsUnlinked()
     {
+        if (_leases is SessionCheckpoint { FollowsName: true })
+            return false; // The hosts refuse its next heartbeat.
         using var limit = new CancellationTokenSource(_setup.Times.HeartbeatInterval / 4, _setup.Clock);
         try
         {

@@ -14,7 +14,10 @@ public static class ImportCommand
     public static Command Build(CommandTree tree)
     {
         var file = new Argument<string>("FILE") { Description = "A file written by 'checkpoint export'; - is standard input" };
-        var replace = new Option<bool>("--replace") { Description = "Delete checkpoints of the same names first; never one that a program has open" };
+        var replace = new Option<bool>("--replace")
+        {
+            Description = "Delete checkpoints of the same names first; never one that a program would keep using",
+        };
         var backup = new Option<string?>("--backup") { Description = "Where --replace saves what it deletes [default: FILE.replaced]", HelpName = "FILE" };
         var retention = Values.Duration("--retention", "Raise shorter retentions to this", 0);
         var names = new Argument<string[]>("NAME") { Description = "Only these checkpoints; * matches anything", Arity = ArgumentArity.ZeroOrMore };
@@ -69,7 +72,7 @@ public static class ImportCommand
         await link.RequireProtocolAsync(cancel);
         var replaced = await ReplacedAsync(link, input.Plan, replaces, invocation.Terminal.Clock, cancel);
         var notes = replaced.Count > 0 ? await ReplacedBackup.KeepAsync(link, replaced, kept, invocation, cancel) : [];
-        var importer = new CheckpointImporter(link, replaced, kept: null, retentionMin, invocation.Terminal);
+        var importer = new CheckpointImporter(link, replaced, kept: null, retentionMin, invocation.Terminal) { ReplacesFollowed = true };
         try
         {
             await importer.RunAsync(input.File, input.Plan, cancel);
@@ -127,7 +130,7 @@ public static class ImportCommand
 
         if (present.Count > 0 && !link.IsMirror)
             await RequireWritableAsync(link, plan, present, cancel);
-        var used = await OpenCheckpoints.FindAsync(link, present, clock, cancel);
+        var used = await OpenCheckpoints.FindAsync(link, present, skipsFollowed: true, clock, cancel);
         return used.Count == 0
             ? present
             : throw CliFailure.Refused(

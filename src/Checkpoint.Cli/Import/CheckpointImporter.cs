@@ -30,6 +30,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     private List<ContentOp> _batch = [];
     private long _batchBytes;
 
+    /// <summary>Whether it replaces a checkpoint whose programs follow the name.</summary>
+    public bool ReplacesFollowed { get; init; }
+
     /// <summary>So far.</summary>
     public int Sections { get; private set; }
 
@@ -173,7 +176,7 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         if (replaced.Contains(checkpoint.Name)
             && await link.CallAsync(client => client.TryShowAsync(checkpoint.Name, cancel), cancel) is { } old)
         {
-            if (old.NumOpeners > 0)
+            if (old.NumOpeners > 0 && !(ReplacesFollowed && await OpenCheckpoints.IsOnlyFollowedAsync(link, checkpoint.Name, cancel)))
                 throw CliFailure.Refused(AisStatus.Busy, $"a program has just opened {checkpoint.Name}", "stop the programs that use it, and import again");
             _deleted.Enqueue(checkpoint.Name); // Also when nobody knows what came of it.
             await link.CallAsync(client => client.UnlinkAsync(checkpoint.Name, cancel), cancel);
@@ -202,16 +205,15 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
         Target target, ExportRecord.Checkpoint checkpoint, CreationAttributes attributes, CancellationToken cancel)
     {
         const OpenFlags Access = OpenFlags.Read | OpenFlags.Write;
-        if (checkpoint.Retention >= ShortRetention)
-            return await OpenAsync(Access);
+        var isShort = checkpoint.Retention < ShortRetention;
         try
         {
-            return await OpenAsync(Access | OwnOpenFlags.KeepsImport);
+            return await OpenAsync(Access | OwnOpenFlags.Imports | (isShort ? OwnOpenFlags.KeepsImport : OpenFlags.None));
         }
         catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
         {
             // The protocol of 0.9 has only the retention to keep it.
-            if (retentionMin == 0)
+            if (isShort && retentionMin == 0)
             {
                 target.Retention = LongRetention;
                 _keptForAnHour.Enqueue(checkpoint.Name);
@@ -283,7 +285,6 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     {
         foreach (var (name, target) in _made)
         {
-            await target.Link.CloseAsync(target.Opened, CancellationToken.None); // An open handle would keep its memory in use.
             try
             {
                 // Another import may have replaced it, and then it is not ours to delete.
@@ -294,6 +295,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             {
                 terminal.Error.WriteLine($"checkpoint: note: {name} may be there in part: delete it with 'checkpoint unlink'");
             }
+
+            // Until the close, no program that follows the name begins on the part.
+            await target.Link.CloseAsync(target.Opened, CancellationToken.None);
         }
 
         if (kept is not null && !_deleted.IsEmpty)

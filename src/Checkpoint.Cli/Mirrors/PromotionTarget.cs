@@ -57,7 +57,7 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
         var empty = present.Where(row => row.Sections == 0 && moves.Of(row.Name).Any(move => move.Peer == mirror.Cluster));
         var contested = wanted.ExceptBy(empty.Select(row => row.Name).Except(returning), row => row.Name).ToList();
         await new TargetContent(link, mirrorLink, choices, earlier).RequireReplaceableAsync(present, contested, [.. returning], cancel);
-        var open = await OpenCheckpoints.FindAsync(link, present.Select(row => row.Name), clock, cancel);
+        var open = await OpenCheckpoints.FindAsync(link, present.Select(row => row.Name), skipsFollowed: false, clock, cancel);
         if (open.Count > 0)
             throw CliFailure.Refused(AisStatus.Busy, $"programs have these open at the target: {Names(open)}", "stop them, and the Redis clients");
 

@@ -30,7 +30,10 @@ public abstract record ContentOp
     /// Changes of different sections in one update, if all conditions hold. Otherwise it ends in FAILED_OPERATION with the index of a
     /// condition. The primary orders only the changes.
     /// </summary>
-    /// <param name="Changes">Each creates, sets, patches or deletes an ordinary section, or sets its expiration time.</param>
+    /// <param name="Changes">
+    /// Each creates, sets, patches or deletes a section, or sets its expiration time. A caller's creation of an ephemeral section is a
+    /// <see cref="Set"/> that makes the section ephemeral if it is new, and needs <see cref="ProtocolFor.Standbys"/>.
+    /// </param>
     public sealed record Transaction(IReadOnlyList<SectionCondition> Conditions, IReadOnlyList<ContentOp> Changes) : ContentOp
     {
         /// <summary>Of the messages. A transaction with more conditions or changes counts as large.</summary>
@@ -71,6 +74,8 @@ public abstract record ContentOp
 
         /// <summary>After its changes it deletes every section that has an id, however many there are. It has events.</summary>
         internal bool DeletesAll { get; init; }
+
+        internal bool CreatesEphemeral => Changes.Any(static change => change is CreateSection { Owner: not null });
 
         /// <summary>It only checks its conditions.</summary>
         public bool IsEmpty => Changes.Count == 0 && Messages.Count == 0 && !DeletesAll;

@@ -15,7 +15,27 @@ internal static class OwnOpenFlags
     /// </summary>
     public const OpenFlags KeepsImport = (OpenFlags)0x20;
 
-    public const OpenFlags All = RaisesRetention | KeepsImport;
+    /// <summary>
+    /// The program wants whatever checkpoint has the name. The open waits during an import and shortly after an unlink. Once the checkpoint
+    /// is unlinked, calls on the handle get BAD_HANDLE, and the program opens the name again.
+    /// </summary>
+    public const OpenFlags FollowsName = (OpenFlags)0x100;
+
+    /// <summary>
+    /// The checkpoint is incomplete while this handle is open. Without CREATE the open asks whether an import may replace the checkpoint,
+    /// and gets BUSY if any other handle lacks <see cref="FollowsName"/>.
+    /// </summary>
+    public const OpenFlags Imports = (OpenFlags)0x200;
+
+    public const OpenFlags All = RaisesRetention | KeepsImport | FollowsName | Imports;
+
+    private const string UnlinkedSuffix = "was unlinked, and this handle follows its name";
+
+    /// <summary>The reason of that BAD_HANDLE for a handle with <see cref="FollowsName"/>. Nothing was applied.</summary>
+    public static string UnlinkedReason(CheckpointName name) => $"{name} {UnlinkedSuffix}";
+
+    /// <summary>Only the reason tells an unlinked checkpoint from one that was lost.</summary>
+    public static bool IsUnlinked(string? reason) => reason?.EndsWith(UnlinkedSuffix, StringComparison.Ordinal) == true;
 
     /// <summary>Whether the answer to an open with one of these flags means that the cluster does not have it yet.</summary>
     public static bool IsUnknown(AisStatus status) => status is AisStatus.NotSupported or AisStatus.BadFlags;

@@ -247,6 +247,9 @@ public abstract record HostMessage(long View)
 
         /// <summary>Its answer is to name its sequence. This needs <see cref="ProtocolFor.Standbys"/>.</summary>
         internal bool WantsSequence { get; init; }
+
+        /// <summary>Its handle has <see cref="OwnOpenFlags.FollowsName"/>.</summary>
+        internal bool FollowsName { get; init; }
     }
 
     /// <param name="WasMoved">Not executed, and never will be under this id: another host orders now.</param>

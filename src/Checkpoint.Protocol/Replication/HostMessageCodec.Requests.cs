@@ -10,6 +10,7 @@ public static partial class HostMessageCodec
     private const byte WindowBit = 8;
     private const byte TermBit = 16;
     private const byte WantsSequenceBit = 32;
+    private const byte FollowsNameBit = 64;
 
     private const byte WasMovedBit = 1;
     private const byte SequenceBit = 2;
@@ -104,6 +105,7 @@ public static partial class HostMessageCodec
         | (change.NeedsNoActive ? NeedsNoActiveBit : 0)
         | (change.Window is null ? 0 : WindowBit)
         | (change.Term is null ? 0 : TermBit)
+        | (change.FollowsName ? FollowsNameBit : 0)
         | (change.WantsSequence ? WantsSequenceBit : 0));
 
     private static ChangeAnswer ReadChangeAnswer(long view, ref WireReader from)
@@ -122,7 +124,7 @@ public static partial class HostMessageCodec
         const byte Past = (byte)(PastExpiration.IsForEverAtCreate | PastExpiration.IsRefusedAtSet);
         var (incarnation, tenure, id, session) = (from.Incarnation(), from.I64(), from.U64(), from.Session());
         var (number, handle, deadline, rules) = (from.U64(), from.U64(), from.I64(), from.U8());
-        if ((rules & ~(Past | NeedsNoActiveBit | WindowBit | TermBit | WantsSequenceBit)) != 0)
+        if ((rules & ~(Past | NeedsNoActiveBit | WindowBit | TermBit | WantsSequenceBit | FollowsNameBit)) != 0)
             throw new WireFormatException($"{rules} has a bit that is no rule of a change");
         ChangeWindow? window = (rules & WindowBit) == 0 ? null : new(from.U64(), from.U64());
         var term = (rules & TermBit) == 0 ? null : Term.Read(ref from);
@@ -131,6 +133,7 @@ public static partial class HostMessageCodec
             NeedsNoActive = (rules & NeedsNoActiveBit) != 0,
             Window = window,
             Term = term,
+            FollowsName = (rules & FollowsNameBit) != 0,
             WantsSequence = (rules & WantsSequenceBit) != 0,
         };
     }
