@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Checkpoint.Client.Following;
 
 /// <summary>
-/// F1: what a follower has, and what it still has to read. The changes that it is told name only sections, so it works in rounds. Each
+/// T2: what a follower has, and what it still has to read. The changes that it is told name only sections, so it works in rounds. Each
 /// round reads all that was named before it began. Pure; times are timestamps of the caller's clock.
 /// <code>
 ///   told of changes --BeginRound--> listing, after a gap --> reading --EndRound--> applied up to the round's position

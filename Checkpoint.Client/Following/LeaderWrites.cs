@@ -19,7 +19,7 @@ internal sealed class WriteBatch
 }
 
 /// <summary>
-/// F2: the writes of one term that the leader's follower does not have yet. They cover the follower's copy, so the leader reads its own
+/// T4: the writes of one term that the leader's follower does not have yet. They cover the follower's copy, so the leader reads its own
 /// writes at once. Only one batch is in flight, and none follows a failed one, so the hosts always have a prefix of the writes. Pure.
 /// <code>
 ///   waiting --Send--> in flight --OnAcknowledged--> acknowledged --OnFollowed--> forgotten

@@ -29,8 +29,8 @@ public sealed class LeaderState<T> : IEnumerable<KeyValuePair<SectionId, T>>
     /// <summary>Creates or overwrites a section.</summary>
     /// <param name="expiration">As in <see cref="ICheckpoint.SetAsync"/>.</param>
     /// <exception cref="CheckpointException">
-    /// TIMEOUT if the write was applied at most once. With any other status it was not applied. After INVALID_PARAM or NO_SPACE for a
-    /// limit of the checkpoint, the term goes on.
+    /// TIMEOUT if the write was applied at most once. With any other status it was not applied. A write beyond a limit of the
+    /// checkpoint throws at the call, and the term goes on.
     /// </exception>
     public Task SetAsync(SectionId id, T value, SectionExpiration expiration = default)
     {

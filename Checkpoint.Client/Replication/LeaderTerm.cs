@@ -46,7 +46,7 @@ public sealed class LeaderTerm(long fencing)
     }
 
     /// <summary>
-    /// S22: binds the handle itself. Its empty transaction is answered only when all that the primary had ordered is committed, and the
+    /// T1: binds the handle itself. Its empty transaction is answered only when all that the primary had ordered is committed, and the
     /// primary orders nothing of an earlier term after it.
     /// </summary>
     internal async Task FenceAsync(SessionCheckpoint handle, CancellationToken cancel)

@@ -13,13 +13,13 @@ internal sealed class TermWriter(SessionCheckpoint bound, SectionCopy copy, Acti
     private CheckpointException? _end;
     private Task _learning = Task.CompletedTask;
 
-    /// <summary>Ends when the hosts have all writes so far.</summary>
+    /// <summary>Ends when the hosts have all writes so far. It fails after the term, whose last writes may have been refused.</summary>
     public Task Saved
     {
         get
         {
             lock (_writes)
-                return _writes.Last?.Saved.Task ?? Task.CompletedTask;
+                return _end is null ? LastBatch : Task.FromException(_end);
         }
     }
 
@@ -31,6 +31,8 @@ internal sealed class TermWriter(SessionCheckpoint bound, SectionCopy copy, Acti
                 return copy.CountWith(_writes.Newest);
         }
     }
+
+    private Task LastBatch => _writes.Last?.Saved.Task ?? Task.CompletedTask;
 
     public ReadOnlyMemory<byte>? Find(SectionId id)
     {
@@ -67,8 +69,10 @@ internal sealed class TermWriter(SessionCheckpoint bound, SectionCopy copy, Acti
         lock (_writes)
         {
             Forget();
-            if ((_end ?? RefusalOf(writes)) is { } refusal)
-                return Task.FromException(refusal);
+            if (_end is not null)
+                return Task.FromException(_end);
+            if (RefusalOf(writes) is { } refusal)
+                throw refusal; // In a task that nobody awaits it would be lost, and later writes would still be saved.
             batch = _writes.Add(writes);
             sent = _writes.Send();
         }
@@ -83,7 +87,7 @@ internal sealed class TermWriter(SessionCheckpoint bound, SectionCopy copy, Acti
     {
         lock (_writes)
             _end ??= NotApplied("its term has ended");
-        await Saved.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await LastBatch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private static CheckpointException NotApplied(string why) => new(AisStatus.TryAgain, $"the write was not applied, because {why}");

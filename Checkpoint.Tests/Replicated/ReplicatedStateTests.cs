@@ -37,6 +37,7 @@ public sealed class ReplicatedStateTests : IAsyncLifetime
         Assert.Equal((3000, (2999 * 3) + 7), (second.Count, second.Sum(section => section.Value.Value)));
         Assert.True(second.Term.Fencing > first.Term.Fencing);
         Assert.Equal(AisStatus.TryAgain, (await Assert.ThrowsAsync<CheckpointException>(() => first.DeleteAsync("total"))).Status);
+        await Assert.ThrowsAsync<CheckpointException>(first.SavedAsync);
     }
 
     [Fact(DisplayName = "A write beyond a limit fails alone, and the term goes on")]
@@ -46,13 +47,30 @@ public sealed class ReplicatedStateTests : IAsyncLifetime
         var (state, ended) = await active.NextTermAsync();
         await state.CommitAsync(("a", new(1)), ("b", new(1)));
 
-        var large = await Assert.ThrowsAsync<CheckpointException>(() => state.SetAsync("a", new(2, new string('x', 100))));
-        var full = await Assert.ThrowsAsync<CheckpointException>(() => state.SetAsync("c", new(1)));
+        var large = Assert.Throws<CheckpointException>(void () => state.SetAsync("a", new(2, new string('x', 100))));
+        var full = Assert.Throws<CheckpointException>(void () => state.SetAsync("c", new(1)));
         await state.CommitAsync(("b", null), ("c", new(3)));
 
         Assert.Equal((AisStatus.InvalidParam, AisStatus.NoSpace), (large.Status, full.Status));
         Assert.Equal([("a", 1), ("c", 3)], state.Select(section => ($"{section.Key}", section.Value.Value)).Order());
         Assert.False(ended.IsCompleted);
+    }
+
+    [Theory(DisplayName = "A write with an unknown outcome ends the term, and the next one has what the hosts have")]
+    [InlineData(true, 2)]
+    [InlineData(false, 1)]
+    public async Task Unknown_outcome(bool isApplied, int expected)
+    {
+        await using var active = new Instance(await _service.ConnectAsync());
+        var (first, ended) = await active.NextTermAsync();
+        await first.SetAsync("a", new(1));
+
+        _service.TimeOutNextWrite("counts", isApplied);
+        var unknown = await Assert.ThrowsAsync<CheckpointException>(() => first.SetAsync("a", new(2)));
+        await Assert.ThrowsAsync<CheckpointException>(() => first.SetAsync("a", new(3)));
+
+        await ended.WaitAsync(Patience);
+        Assert.Equal((AisStatus.Timeout, expected), (unknown.Status, (await active.NextTermAsync()).State.Get("a")!.Value));
     }
 
     [Fact(DisplayName = "A replaced checkpoint ends the term, and the next one begins with the new content")]
