@@ -65,8 +65,7 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
 
             await using var closing = handle.ConfigureAwait(false);
             using var followed = new FollowedCheckpoint(handle, _state, cancel);
-            lock (_state)
-                _present = followed;
+            OnFound(followed);
             attempt.SetResult(followed);
             var probing = ProbeAsync(followed);
             var batches = followed.RunAsync().GetAsyncEnumerator(CancellationToken.None);
@@ -108,6 +107,17 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
             _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _unsureSince ??= Clock.GetTimestamp();
             return (attempt, _state.OnReplaced());
+        }
+    }
+
+    /// <summary>Callers that came during the open wait for the next one, in case this one finds nothing. They can go on too.</summary>
+    private void OnFound(FollowedCheckpoint followed)
+    {
+        lock (_state)
+        {
+            _present = followed;
+            _next.SetResult(followed);
+            _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
         }
     }
 
