@@ -19,6 +19,6 @@ public sealed partial class PropertyRules
         Assert.All(judged, id => Assert.Contains($"\n| {id} | ", Page, StringComparison.Ordinal));
     }
 
-    [GeneratedRegex("Fail\\(\"(?<id>[SLDJURX][0-9]+)\"")]
+    [GeneratedRegex("Fail\\(\"(?<id>[SLDJURXT][0-9]+)\"")]
     private static partial Regex Verdict();
 }

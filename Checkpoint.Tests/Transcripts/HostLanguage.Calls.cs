@@ -16,7 +16,16 @@ internal sealed partial class HostLanguage
 
     private void Call(string[] words, string line, bool waits)
     {
-        var (at, command) = words switch
+        var (at, command) = CommandOf(words, line);
+        _calls.Add(command.Number, line);
+        _hosts.Step(_hosts.Running(at), new MachineInput.Local(ByClockOf(_hosts.Running(at), command), this));
+        for (var waited = 0; waits && waited < 50 && _calls.ContainsKey(command.Number); waited++)
+            _hosts.Pass(Millisecond);
+    }
+
+    private (string Host, ICommand Command) CommandOf(string[] words, string line)
+    {
+        return words switch
         {
             ["create", var name, "at", var host, .. var kind] => (host, Creation(name, host, kind)),
             ["open", var name, "at", var host] => (host, Control(name, new ControlBody.AddReplica(_hosts.Running(host).Id))),
@@ -62,12 +71,8 @@ internal sealed partial class HostLanguage
             ["prepare", var host] => (host, new DrainHost(++_number, _hosts.Time + (1_000 * Millisecond)) { KeepsActiveReplicas = true }),
             ["upgrade", "at", var host] => (host, new RaiseProtocol(++_number, Deadline)),
             ["declare", var dead, "dead", "at", var host] => (host, (ICommand)new DeclareDead(++_number, [_hosts.All.Last(one => one.Name == dead).Id])),
-            _ => throw new FormatException($"'{line}' is no command"),
+            _ => LeaderCommandOf(words, line),
         };
-        _calls.Add(command.Number, line);
-        _hosts.Step(_hosts.Running(at), new MachineInput.Local(ByClockOf(_hosts.Running(at), command), this));
-        for (var waited = 0; waits && waited < 50 && _calls.ContainsKey(command.Number); waited++)
-            _hosts.Pass(Millisecond);
     }
 
     private static ICommand ByClockOf(TranscriptHost host, ICommand command) => command switch

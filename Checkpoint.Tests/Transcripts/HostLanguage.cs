@@ -64,7 +64,7 @@ namespace Checkpoint.Tests.Transcripts;
 ///   deliver                      nothing is lost or held any more, and what waited arrives; deliver KIND: only that arrives
 ///   wait 300                     milliseconds                      show          views, orderers and sections of all hosts
 /// </code>
-/// HostLanguage.Health.cs has the commands for slow hosts.
+/// HostLanguage.Health.cs has the commands for slow hosts, and HostLanguage.Leaders.cs those of leaders and followers.
 /// </summary>
 internal sealed partial class HostLanguage : ITranscriptLanguage
 {
@@ -245,6 +245,9 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
             case ["deliver", var kind]:
                 _hosts.Deliver(message => message.GetType().Name == kind);
                 break;
+            case ["term", var name, "is", var claim, "at", var host]:
+                NameTerm(name, claim, host);
+                break;
             case ["wait", var time]:
                 _hosts.Pass(Number(time) * Millisecond);
                 break;
@@ -346,7 +349,7 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
         }
     }
 
-    private string OutcomeOf(IReply reply) => reply switch
+    private string OutcomeOf(IReply reply) => LeaderOutcomeOf(reply) ?? reply switch
     {
         DeletedList list => string.Join(" ", _checkpoints.Keys.Where(name => list.Deleted.Contains(Find(name))).DefaultIfEmpty("none")),
         QueryAnswer { Result: QueryResult.Read read } => string.Join(" ", read.Data.Select(data => Encoding.ASCII.GetString(data.Span))),

@@ -51,6 +51,13 @@ internal static class HostMessageSamples
         ("v8-on-probation", new OnProbation(0, "why")),
         ("v9-limit-reached", new LimitReached(7, One, new(MaxSections: 5))),
         ("v9-credentials", new Credentials(7, 1_000, 2_000, 3)),
+        ("v11-change-of-a-leader", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.DeleteSection(new("a")))
+        {
+            Window = new(43, 40),
+            Term = new(new("job"), 7),
+            WantsSequence = true,
+        }),
+        ("v11-change-answer", new ChangeAnswer(7, 21, false, ContentResult.Ok) { Sequence = 12 }),
         ("v9-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.DeleteSection(new("a"))) { Window = new(43, 40) }),
         ("v9-raised-state", new FillStart(7, One, 3, 2, 13, State with { Level = SaveLevel.Fsync, Raised = new(5, 6, 7, 8) }, [A, B], false)),
         ("v6-member-offer", new MemberOffer(7, new([3, 4], [new(1, new("a", "", 2), 3, B, 0, 3), new(5, new("r", "::", 2), 3, null, 9, 3, 4)]), 3)),

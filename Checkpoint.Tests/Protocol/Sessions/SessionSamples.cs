@@ -37,6 +37,12 @@ internal static class SessionSamples
         ("answer-refused", new Answer(2, AisStatus.NotExist, "section s9 does not exist", 3)),
         ("changed-own", new Changed(3, 78, [new(SectionChangeKind.Written, Section, 5, 6)]) { IsOwn = true }),
         ("answer-page", new Answer(3, AisStatus.Ok, Body: new Data([LastPage()]))),
+        ("request-commit", new Request(1, 5, new Commit(3, new ContentOp.DeleteSection(Section), null))),
+        ("request-commit-term", new Request(2, 5, new Commit(3, new ContentOp.Transaction([], []), new(new("job"), 7)))),
+        ("request-LookupLocal", new Request(3, 5, new LookupLocal(3, [new(Section, 0, ReadElement.Whole)]))),
+        ("request-CatchUp", new Request(4, 5, new CatchUp(3))),
+        ("answer-Committed", new Answer(1, AisStatus.Ok, Body: new Committed(12, Section))),
+        ("answer-CatchUpTo", new Answer(4, AisStatus.Ok, Body: new CatchUpTo(12, IsUnlinked: true))),
     ];
 
     public static string Named(string kind, object message) => message switch

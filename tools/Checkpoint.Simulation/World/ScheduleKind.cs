@@ -50,4 +50,7 @@ public enum ScheduleKind
 
     /// <summary>As <see cref="Disks"/> without harmed disks, while promotions move checkpoints to another site and back.</summary>
     Moves,
+
+    /// <summary>Instances of a program keep copies of a checkpoint and take turns as its leader. They freeze, wake and write on.</summary>
+    Leaders,
 }
