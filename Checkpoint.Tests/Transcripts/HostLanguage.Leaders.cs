@@ -56,7 +56,7 @@ internal sealed partial class HostLanguage
     {
         ChangeAnswer { Status: AisStatus.Ok } answer when _numbered.Contains(reply.Number) => $"Ok, position {answer.Sequence}",
         QueryAnswer { Result: CaughtUp caughtUp } => caughtUp.IsUnlinked ? "Ok, unlinked" : "Ok",
-        QueryAnswer { Result: QueryResult.Read { Data: [_, var data] } } when _peeks.Contains(reply.Number) =>
+        QueryAnswer { Result: QueryResult.Read { Data: [_, var data, ..] } } when _peeks.Contains(reply.Number) =>
             data.IsEmpty ? "absent" : Encoding.ASCII.GetString(data.Span),
         _ => null,
     };

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 using Checkpoint.Simulation;
 
 const string Usage = "Checkpoint.Simulation --schedules N --seed S --kind "
-    + "faulty|sliced|throwing|owners|names|actives|disks|journals|upgrades|remotes|transactions|firewalls|redis|sick|standbys|moves|all"
-    + " [--transcript FILE]";
+    + "faulty|sliced|throwing|owners|names|actives|disks|journals|upgrades|remotes|transactions|firewalls|redis|sick|standbys|moves"
+    + "|leaders|all [--transcript FILE]";
 
 using var stop = new CancellationTokenSource();
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);

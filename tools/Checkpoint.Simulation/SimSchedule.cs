@@ -1,6 +1,7 @@
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
+using Checkpoint.Simulation.Leaders;
 using static Checkpoint.Simulation.SimProfile;
 
 namespace Checkpoint.Simulation;
@@ -28,13 +29,17 @@ public sealed class SimSchedule : ISchedule
                 World.Counters.OnOutput(host, output);
                 SimTransactions.OnOutput(output);
                 SimRedis.OnOutput(output);
+                SimLeaders.OnOutput(output);
                 World.Names.OnOutput(host, output);
             },
         };
+        Leaders = World.Profile.Leaders > 0 ? new(World) : null;
         World.Started = host =>
         {
             World.Checker.OnStarted(host);
-            var client = new SimClient(World, host) { IsActive = World.IsFaulty && World.Profile is { Programs: 0, RemoteClients: 0 } };
+            Leaders?.OnStarted(host);
+            var hasOtherClients = World.Profile is not { Programs: 0, RemoteClients: 0, Leaders: 0 };
+            var client = new SimClient(World, host) { IsActive = World.IsFaulty && !hasOtherClients };
             _clients.Add(client);
             World.At(World.Random.Between(50, 400) * Millisecond, client.Run);
             World.Owners.OnStarted(host);
@@ -50,13 +55,15 @@ public sealed class SimSchedule : ISchedule
 
     /// <summary>What hosts and entities have answered to programs.</summary>
     public int Calls => World.Checker.Answers - World.Checker.ReadsShown - World.Checker.ReadsAtGate + World.Names.Judge.Answers + World.Remotes.Writes
-        + World.Redis.Answered;
+        + World.Redis.Answered + (Leaders?.Judge.Acknowledged ?? 0);
 
     /// <summary>Faults that happened.</summary>
     public int Faults { get; private set; }
 
     /// <summary>Views that were decided since the first fault could happen.</summary>
     public int ViewChanges => World.Journal.Rows.Count - _rowsBefore;
+
+    internal SimLeaders? Leaders { get; }
 
     public void Run()
     {
@@ -75,6 +82,7 @@ public sealed class SimSchedule : ISchedule
     {
         World.RunUntil(600 * Millisecond);
         _rowsBefore = World.Journal.Rows.Count;
+        Leaders?.Begin();
         NextFault();
         World.RunUntil(World.Time + World.Profile.FaultTime);
         World.Heal();

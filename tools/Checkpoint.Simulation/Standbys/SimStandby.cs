@@ -8,7 +8,7 @@ namespace Checkpoint.Simulation.Standbys;
 /// A C program with its library. It reads a checkpoint once, and then keeps its own copy current from its callbacks: it reads what each
 /// names, and takes NOT_EXIST for a deletion. It is often busy, stopped or disconnected, and moves between hosts as behind a relay.
 /// </summary>
-internal sealed class SimStandby(SimWorld world, DiskCheckpoint checkpoint, NativeTracker tracker)
+internal sealed class SimStandby(SimWorld world, DiskCheckpoint checkpoint, NativeTracker tracker) : ISessionClient
 {
     private const long Budget = 400 * Millisecond;
 
@@ -24,6 +24,8 @@ internal sealed class SimStandby(SimWorld world, DiskCheckpoint checkpoint, Nati
     private bool _hasBegun;
 
     public DiskCheckpoint Checkpoint => checkpoint;
+
+    public IncarnationState Opens => checkpoint.State;
 
     public StandbyCopy Copy { get; } = new(world, checkpoint);
 

@@ -16,12 +16,12 @@ internal sealed class StandbySession
 
     private readonly SimWorld _world;
     private readonly SimHost _host;
-    private readonly SimStandby _standby;
+    private readonly ISessionClient _standby;
     private readonly SessionState _state;
     private long _arrivalAt;
     private bool _isBroken;
 
-    public StandbySession(SimWorld world, SimHost host, SimStandby standby)
+    public StandbySession(SimWorld world, SimHost host, ISessionClient standby)
     {
         (_world, _host, _standby) = (world, host, standby);
         var limits = SessionOptions.Defaults with { ChangeEventsMax = world.Random.Pick([1, 4, 1024]) };
@@ -103,7 +103,7 @@ internal sealed class StandbySession
                 _world.Step(_host, new MachineInput.Local(ask.Command, this));
                 break;
             case SessionEffect.ToEntity { Command: CheckpointProtocol.Open open }:
-                var state = _standby.Checkpoint.State;
+                var state = _standby.Opens;
                 var opened = new CheckpointProtocol.Opened(open.Number, state.Incarnation, state.Attributes);
                 Later((now, effects) => _state.Receive(opened, now, effects));
                 break;

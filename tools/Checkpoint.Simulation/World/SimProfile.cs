@@ -105,6 +105,9 @@ public sealed record SimProfile
     /// <summary>C programs that track each checkpoint.</summary>
     public int Standbys { get; init; }
 
+    /// <summary>Instances of a program with replicated state; nobody else is there then.</summary>
+    public int Leaders { get; init; }
+
     /// <summary>Names are recorded as moved to another site, and released.</summary>
     public bool Moves { get; init; }
 
@@ -140,6 +143,7 @@ public sealed record SimProfile
             ScheduleKind.Journals => Of(ScheduleKind.Disks, seed) with { HoldsJournal = true },
             ScheduleKind.Standbys => Of(ScheduleKind.Disks, seed) with { Standbys = 2 },
             ScheduleKind.Moves => Of(ScheduleKind.Disks, seed) with { Moves = true },
+            ScheduleKind.Leaders => drawn with { Leaders = 3, Slices = seed % 3 == 1, FaultTime = 4 * Second },
             ScheduleKind.Upgrades => drawn with { FirstProtocol = SimUpgrades.Earlier, Upgrades = true, Crashes = 2 },
             ScheduleKind.Remotes => drawn with { RemoteClients = seed % 20 == 0 ? 100 : 6, FaultTime = 3 * Second },
             ScheduleKind.Transactions => drawn with { Transactors = 2, Slices = seed % 2 == 0 },
