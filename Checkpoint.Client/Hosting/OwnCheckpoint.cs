@@ -7,12 +7,16 @@ namespace Checkpoint.Client;
 /// A checkpoint that belongs to an application: the first call opens it, and creates it where it is new. An attempt that fails is told to those who waited for it, and the
 /// next call makes another. When the checkpoint is unlinked or went with its last host, the name is opened again.
 /// </summary>
-internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName name, CheckpointAttributes? attributes) : ICheckpoint
+internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName name, CheckpointAttributes? attributes)
+    : ICheckpoint, IFollowable
 {
     private readonly NamedHandle _handle = new(
         client, () => (attributes is null ? client.OpenAsItIsAsync(name) : client.OpenFollowingAsync(name, attributes)).AsTask());
 
     private readonly ConcurrentDictionary<NamedChanges, bool> _subscriptions = [];
+
+    /// <summary>Ends the followers at the next close.</summary>
+    private CancellationTokenSource _closing = new();
 
     public ICheckpointClient Client => client;
 
@@ -109,6 +113,14 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
     public ValueTask<ICheckpointChanges> ChangesAsync(SectionPosition after, CancellationToken cancel = default) =>
         DoAsync(own => SubscribeAsync(own, after, cancel), cancel);
 
+    /// <summary>A handle that the application has wrapped must see each call, so its follower uses a subscription.</summary>
+    public async ValueTask<IAsyncEnumerable<List<FollowedSection>>?> TryFollowAsync(CancellationToken cancel)
+    {
+        var closing = _closing.Token;
+        var own = await Open().WaitAsync(cancel).ConfigureAwait(false);
+        return own is SessionCheckpoint { FollowsName: true } plain ? FollowAsync(new(plain.Client, name), closing, cancel) : null;
+    }
+
     public ValueTask SynchronizeAsync(TimeSpan? timeout = null, CancellationToken cancel = default) => DoAsync(own => own.SynchronizeAsync(timeout, cancel), cancel);
 
     public ValueTask<CheckpointStatus> GetStatusAsync(CancellationToken cancel = default) => DoAsync(own => own.GetStatusAsync(cancel), cancel);
@@ -142,6 +154,31 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
     }
 
     public Task<ICheckpoint> Open() => _handle.Open();
+
+    private static async IAsyncEnumerable<List<FollowedSection>> FollowAsync(
+        NamedFollower follower, CancellationToken closing, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(closing, cancel);
+        var batches = follower.RunAsync(stop.Token).GetAsyncEnumerator(CancellationToken.None);
+        await using (batches.ConfigureAwait(false))
+        {
+            while (await NextAsync().ConfigureAwait(false))
+                yield return batches.Current;
+        }
+
+        async ValueTask<bool> NextAsync()
+        {
+            try
+            {
+                return await batches.MoveNextAsync().ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                cancel.ThrowIfCancellationRequested();
+                throw new CheckpointException(AisStatus.BadHandle, "the handle was closed");
+            }
+        }
+    }
 
     /// <summary>Throws BAD_HANDLE if the checkpoint is unlinked.</summary>
     private static async ValueTask<ICheckpoint> RequireLinkedAsync(ICheckpoint own, CancellationToken cancel)
@@ -208,7 +245,11 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
         },
         CancellationToken.None).AsTask();
 
-    private Task CloseSubscriptionsAsync() => Task.WhenAll(_subscriptions.Keys.Select(changes => changes.CloseAsync().AsTask()));
+    private async Task CloseSubscriptionsAsync()
+    {
+        await Interlocked.Exchange(ref _closing, new()).CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(_subscriptions.Keys.Select(changes => changes.CloseAsync().AsTask())).ConfigureAwait(false);
+    }
 
     private async ValueTask DoAsync(Func<ICheckpoint, ValueTask> call, CancellationToken cancel) => await DoAsync(
         async own =>

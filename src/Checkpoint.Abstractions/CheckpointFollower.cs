@@ -18,7 +18,7 @@ public static class CheckpointFollower
     /// BAD_HANDLE when the handle is closed or its checkpoint gone. TRY_AGAIN and TIMEOUT if no host serves at its start, or in a cluster
     /// of 0.9 also later: begin again.
     /// </exception>
-    /// <exception cref="InvalidOperationException">This handle has a subscription already.</exception>
+    /// <exception cref="InvalidOperationException">This handle has a subscription already, and is not that of AddCheckpoint.</exception>
     public static async IAsyncEnumerable<FollowedSection> FollowAsync(this ICheckpoint checkpoint, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var batches = checkpoint is IFollowable own ? await own.TryFollowAsync(cancel).ConfigureAwait(false) : null;

@@ -49,7 +49,7 @@ internal sealed class CheckpointXmlRepository(SharedCheckpoint shared, CacheLog 
 
     public void Dispose() => _stop.Cancel();
 
-    /// <summary>Stores what an earlier checkpoint had and this one lacks, and reads all. What was deleted or unlinked stays deleted.</summary>
+    /// <summary>Stores what a lost checkpoint had and this one lacks, and reads all. What was deleted or unlinked stays so.</summary>
     private async ValueTask<List<ReadOnlyMemory<byte>>> SynchronizeAsync(ICheckpoint checkpoint)
     {
         var before = _copies.ToArray();

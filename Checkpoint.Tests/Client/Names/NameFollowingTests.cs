@@ -113,10 +113,13 @@ public sealed class NameFollowingTests : IAsyncLifetime
         Assert.Equal(1, (await _operator.DescribeAsync(Name)).Openers);
     }
 
-    [Fact(DisplayName = "A follower sees the application's own write, and then what differs in the new checkpoint")]
-    public async Task Follower()
+    [Theory(DisplayName = "A follower sees the application's own write, then what differs in the new checkpoint, and ends at the close")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Follower(bool isWrapped)
     {
-        await using var follower = _own.FollowAsync().GetAsyncEnumerator();
+        var followed = isWrapped ? Interposed.On<ICheckpoint>(_own, (_, _) => null) : _own;
+        await using var follower = followed.FollowAsync().GetAsyncEnumerator();
         Assert.Equal("a", (await NextAsync(follower)).Id);
         await _own.DeleteSectionAsync("a");
         Assert.Null((await NextAsync(follower)).Content);
@@ -124,6 +127,8 @@ public sealed class NameFollowingTests : IAsyncLifetime
         await using var next = await ReplaceAsync(Name);
 
         Assert.Equal("new", (await NextAsync(follower)).Id);
+        await _own.CloseAsync();
+        Assert.Equal(AisStatus.BadHandle, (await Assert.ThrowsAsync<CheckpointException>(() => NextAsync(follower))).Status);
     }
 
     [Fact(DisplayName = "An unlink empties the cache of a running server, and a new server shares its entries")]
