@@ -11,6 +11,7 @@ internal static class UnusedOptions
     private static readonly Rule[] Rules =
     [
         new("serve", Host, Instead: "use --port or --data"),
+        new("host", Host, Instead: "set it in the file or with --set, as in --set checkpoint.gateway.socket=PATH"),
         new("demo config certs users completion manual faults", Host),
         new("cluster", $"{Host} --json"),
         new("cluster/init cluster/replace cluster/add cluster/remove cluster/renew", "--timeout"),
@@ -20,7 +21,7 @@ internal static class UnusedOptions
         new("mirror/status", "--socket", With: "--data"),
         new("mirror/promote", "--yes", Without: "--force"),
         new("demo", "--kills", With: "--mirror"),
-        new("serve relay mirror/run demo config certs users completion manual faults", "--timeout"),
+        new("serve host relay mirror/run demo config certs users completion manual faults", "--timeout"),
         new("completion manual faults", "--json"),
         new("status", "--expect", With: "--takeovers", Instead: "run 'checkpoint status --expect N' by itself"),
         new("export", "--force", Without: "--replace"),

@@ -19,7 +19,7 @@ public sealed class CommandTree
 
     private static readonly (string Title, Func<CommandTree, Command>[] Builds)[] Groups =
     [
-        ("Run hosts", [ServeCommand.Build, RelayCommand.Build, MirrorCommand.Build, DemoCommand.Build]),
+        ("Run hosts", [ServeCommand.Build, HostCommand.Build, RelayCommand.Build, MirrorCommand.Build, DemoCommand.Build]),
         ("Inspect the cluster", [StatusCommand.Build, TopCommand.Build, ListCommand.Build, ShowCommand.Build, VerifyCommand.Build]),
         ("Read and change content",
             [GetCommand.Build, DumpCommand.Build, PutCommand.Build, DeleteCommand.Build, UnlinkCommand.Build, RetentionCommand.Build,

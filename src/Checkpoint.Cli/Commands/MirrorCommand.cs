@@ -41,10 +41,10 @@ public static class MirrorCommand
         var set = new Option<string[]>("--set") { Description = "A further setting, as in a mirror's file; repeatable", HelpName = "KEY=VALUE" };
         var program = HostProgram.Option();
         var command = new Command("run", "Run a mirror of these hosts, until Ctrl-C") { hosts, data, set, program };
-        tree.SetAction(command, Task<int> (invocation, parsed, _) =>
+        tree.SetAction(command, Task<int> (invocation, parsed, cancel) =>
         {
             var settings = RelayCommand.SettingsOf("mirror", parsed.GetRequiredValue(hosts), SocketName, parsed.GetRequiredValue(data), invocation);
-            throw RelayCommand.Execute(invocation.Terminal, parsed.GetValue(program), settings.Concat(parsed.GetValue(set) ?? []));
+            throw HostProgram.Execute(invocation.Terminal, parsed.GetValue(program), settings.Concat(parsed.GetValue(set) ?? []), cancel);
         });
         return command;
     }

@@ -1,10 +1,8 @@
 using System.CommandLine;
-using System.Runtime.InteropServices;
 using Checkpoint.Cli.Connection;
 using Checkpoint.Cli.Hosts;
 using Checkpoint.Cli.Serving;
 using Checkpoint.Client;
-using Checkpoint.Launcher;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Cli.Commands;
@@ -27,7 +25,7 @@ public static class RelayCommand
         {
             hosts, listen, member, set, program,
         };
-        tree.SetAction(command, Task<int> (invocation, parsed, _) =>
+        tree.SetAction(command, Task<int> (invocation, parsed, cancel) =>
         {
             var terminal = invocation.Terminal;
             var socket = parsed.GetValue(listen) ?? DefaultPath(terminal.Variable);
@@ -37,7 +35,7 @@ public static class RelayCommand
             var settings = SettingsOf("relay", parsed.GetRequiredValue(hosts), Path.GetFullPath(socket), $"{Path.GetFullPath(socket)}.relay", invocation)
                 .Concat(parsed.GetValue(member) ? ["checkpoint.relay.member=on"] : [])
                 .Concat(parsed.GetValue(set) ?? []);
-            throw Execute(terminal, parsed.GetValue(program), settings);
+            throw HostProgram.Execute(terminal, parsed.GetValue(program), settings, cancel);
         });
         return command;
     }
@@ -72,16 +70,4 @@ public static class RelayCommand
             .Select(value => $"checkpoint.{value.Key}={HoconText.Quoted(value.Value)}")
             .Append($"checkpoint.{role}.hosts=[{string.Join(',', addresses.Select(HoconText.Quoted))}]");
     }
-
-    /// <summary>Returns only if it fails.</summary>
-    internal static CliFailure Execute(Terminal terminal, string? program, IEnumerable<string> settings)
-    {
-        var start = DotNetProgram.Command(program ?? HostProgram.Find(terminal, prefersOwn: true));
-        terminal.Flush();
-        _ = execv(start[0], [.. start, "--config", "/dev/null", .. settings.SelectMany(setting => new[] { "--set", setting }), null]);
-        return new(ExitCode.LocalFile, $"{start[^1]} cannot be started: {Marshal.GetLastPInvokeErrorMessage()}");
-    }
-
-    [DllImport("libc", SetLastError = true, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    private static extern int execv([MarshalAs(UnmanagedType.LPUTF8Str)] string path, string?[] arguments);
 }

@@ -10,7 +10,7 @@ internal sealed class HostOptions(Func<string, string?> environment)
     public const string CertificateVariable = "CHECKPOINT_CERTIFICATE";
     public const string ServerNameVariable = "CHECKPOINT_SERVER_NAME";
 
-    private static readonly string[] WithoutHost = ["serve", "demo", "config", "certs", "users", "completion", "manual"];
+    private static readonly string[] WithoutHost = ["serve", "host", "demo", "config", "certs", "users", "completion", "manual"];
 
     private readonly Option<string?> _socket = Text("--socket", "PATH", "The host's Unix socket. Else: $CHECKPOINT_SOCKET, a host kept by run.sh --keep, /run/checkpoint/checkpoint.sock, or that of 'checkpoint serve'");
     private readonly Option<string?> _host = Text("--host", "HOST[:PORT]", $"A host elsewhere: its remoting port, or that of its checkpoint.gateway.endpoint ({EndpointPlace.StandardPort}); or a connection string. Else: ${HostVariable}");

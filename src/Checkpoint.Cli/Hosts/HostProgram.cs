@@ -6,7 +6,7 @@ using Checkpoint.Launcher;
 
 namespace Checkpoint.Cli.Hosts;
 
-/// <summary>checkpointd, asked to look at a configuration and not to serve: only it knows what it would make of one.</summary>
+/// <summary>Finds and runs checkpointd, to serve or to look at a configuration: only it knows what it would make of one.</summary>
 public static class HostProgram
 {
     private const string Installed = "/usr/lib/checkpoint/checkpointd";
@@ -42,6 +42,19 @@ public static class HostProgram
         IReadOnlyList<string> After(string prefix) => [.. lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal)).Select(line => line[prefix.Length..])];
     }
 
+    /// <summary>Replaces this process with it, and returns only if that fails.</summary>
+    internal static CliFailure Execute(
+        Terminal terminal, string? program, IEnumerable<string> settings, CancellationToken cancel, string file = "/dev/null")
+    {
+        var start = DotNetProgram.Command(program ?? Find(terminal, prefersOwn: true));
+        terminal.Flush();
+
+        // The new program would not hear of a signal that this one has already taken.
+        cancel.ThrowIfCancellationRequested();
+        _ = execv(start[0], [.. start, "--config", file, .. settings.SelectMany(setting => new[] { "--set", setting }), null]);
+        return new(ExitCode.LocalFile, $"{start[^1]} cannot be started: {Marshal.GetLastPInvokeErrorMessage()}");
+    }
+
     /// <param name="prefersOwn">For hosts that this program starts. Otherwise the installed one comes first, since it is its configuration that is checked.</param>
     public static string Find(Terminal terminal, bool prefersOwn = false)
     {
@@ -51,4 +64,7 @@ public static class HostProgram
         return places.FirstOrDefault(DotNetProgram.Exists)
             ?? throw new CliFailure(ExitCode.LocalFile, $"no checkpointd is at {string.Join(" or ", places)}", "name it with --host-program; in a checkout ./run.sh builds it");
     }
+
+    [DllImport("libc", SetLastError = true, BestFitMapping = false, ThrowOnUnmappableChar = true)]
+    private static extern int execv([MarshalAs(UnmanagedType.LPUTF8Str)] string path, string?[] arguments);
 }

@@ -8,6 +8,7 @@ public static class Examples
     private static readonly Dictionary<string, string[]> All = new()
     {
         ["serve"] = ["checkpoint serve", "checkpoint serve --hosts 3 --data ./cluster"],
+        ["host"] = ["checkpoint host --config node.conf", "checkpoint host --config node.conf --set checkpoint.node-name=b"],
         ["relay"] = ["checkpoint relay ckpt-a.example,ckpt-b.example --certificate tls/blade-7.pem"],
         ["mirror run"] = ["checkpoint mirror run ckpt-a.example,ckpt-b.example --data copy --certificate tls/far-a.pem"],
         ["mirror status"] = ["checkpoint mirror status", "checkpoint mirror status --data copy"],
