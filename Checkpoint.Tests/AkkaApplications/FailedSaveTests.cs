@@ -35,19 +35,18 @@ public sealed class FailedSaveTests : IAsyncLifetime
         await _service.DisposeAsync();
     }
 
-    [Theory(DisplayName = "A second save with one sequence number fails, and a snapshot is still there under the time of the first")]
-    [InlineData(nameof(ICheckpoint.SetAsync), AisStatus.NoResources, "first")]
-    [InlineData(nameof(ICheckpoint.SetAsync), AisStatus.TryAgain, "first")]
-    [InlineData(nameof(ICheckpoint.TrySetAsync), AisStatus.NoMemory, "second")]
-    public async Task Same_number(string call, AisStatus status, string expected)
+    [Theory(DisplayName = "A second save with one sequence number fails, and the first is still there under its time")]
+    [InlineData(AisStatus.NoResources)]
+    [InlineData(AisStatus.TryAgain)]
+    public async Task Same_number(AisStatus status)
     {
         Assert.IsType<SaveSnapshotSuccess>(await SaveAsync(7, "first", Noon));
-        _fault = (call, status);
+        _fault = (nameof(ICheckpoint.TryCommitAsync), status);
 
         Assert.IsType<SaveSnapshotFailure>(await SaveAsync(7, "second", Noon.AddMinutes(1)));
 
         var found = await LoadAsync();
-        Assert.Equal((expected, Noon), (found?.Snapshot, found?.Metadata.Timestamp));
+        Assert.Equal(("first", Noon), (found?.Snapshot, found?.Metadata.Timestamp));
     }
 
     [Fact(DisplayName = "A snapshot that cannot be serialized leaves the earlier one, which its actor can still replace and delete")]
@@ -83,14 +82,15 @@ public sealed class FailedSaveTests : IAsyncLifetime
     public async Task Many_refusals()
     {
         await SaveAsync(1, "first", Noon);
-        _fault = (nameof(ICheckpoint.SetAsync), AisStatus.NoResources);
+        _fault = (nameof(ICheckpoint.TryCommitAsync), AisStatus.NoResources);
 
         var saves = await Task.WhenAll(Enumerable.Range(2, 30).Select(number => SaveAsync(number, "later", Noon)));
 
         Assert.All(saves, save => Assert.IsType<CheckpointException>(Assert.IsType<SaveSnapshotFailure>(save).Cause));
         Assert.Equal("first", (await LoadAsync())?.Snapshot);
         var snapshots = await _client.OpenAsync("akka-snapshots-shop");
-        Assert.Equal($"1 {Noon.Ticks}\n", System.Text.Encoding.ASCII.GetString((await snapshots.ReadAsync("index/cart")).Span));
+        var index = await snapshots.ReadAsync("index/cart");
+        Assert.Matches($@"^-1 \d+\n1 {Noon.Ticks}\n$", System.Text.Encoding.ASCII.GetString(index.Span));
     }
 
     [Fact(DisplayName = "Akka's health check of the store is degraded during an outage, and healthy afterwards")]

@@ -57,8 +57,12 @@ public sealed class SnapshotStoreTests
 
         async ValueTask<ICheckpoint> OpenAsync(CheckpointName name, CheckpointAttributes attributes) => Interposed.On(
             await client.OpenOrCreateAsync(name, attributes),
-            (call, _) => call == nameof(ICheckpoint.TryReadSectionAsync) && $"{name}" == "akka-snapshots-shop" ? FindNoIndexAsync() : null);
+            (call, arguments) => call == nameof(ICheckpoint.TryReadSectionAsync) && IsOfSaver($"{arguments[0]}")
+                ? FindNoIndexAsync()
+                : null);
 #pragma warning restore CA2012
+
+        static bool IsOfSaver(string section) => section.StartsWith("index/", StringComparison.Ordinal) && section != "index/other";
 
         async ValueTask<SectionContent?> FindNoIndexAsync()
         {
@@ -101,7 +105,8 @@ public sealed class SnapshotStoreTests
         await store.Ask<DeleteSnapshotSuccess>(new DeleteSnapshot(new("cart/ü", 11, default)), AkkaNode.Patience);
         await store.Ask<DeleteSnapshotsSuccess>(new DeleteSnapshots("cart/ü", new(9)), AkkaNode.Patience);
         Assert.Equal(("s10", null), (await LoadAsync(SnapshotSelectionCriteria.Latest), await LoadAsync(new(9))));
-        Assert.Matches(@"^10 \d{18}\n12 \d{18}\n$", System.Text.Encoding.ASCII.GetString((await checkpoint.ReadAsync("index/cart/ü")).Span));
+        var index = await checkpoint.ReadAsync("index/cart/ü");
+        Assert.Matches(@"^-1 \d{18}\n10 \d{18}\n12 \d{18}\n$", System.Text.Encoding.ASCII.GetString(index.Span));
 
         await store.Ask<DeleteSnapshotsSuccess>(new DeleteSnapshots("cart/ü", SnapshotSelectionCriteria.Latest), AkkaNode.Patience);
         Assert.Equal(0, (await node.Client.ListAsync()).Single(row => $"{row.Name}" == "akka-snapshots-shop").SectionCount);

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Dispatch.SysMsg;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Snapshot;
@@ -12,10 +13,9 @@ using Envelope = Akka.Persistence.Serialization.Snapshot;
 namespace Checkpoint.Client;
 
 /// <summary>
-/// Akka's snapshot store in one checkpoint. A snapshot is the section <c>SEQUENCE/ID</c>, in Akka's own envelope. It is listed in a
-/// <see cref="SnapshotIndex"/> before it is written, and until after it is deleted. So a crash leaves at most an entry without a section,
-/// which a load skips. Every operation is idempotent, and is repeated after a failover until Akka's circuit breaker cancels it.
-/// A save that fails leaves either its own snapshot, or the earlier one with that sequence number.
+/// Akka's snapshot store in one checkpoint. A snapshot is the section <c>SEQUENCE/ID</c>, in Akka's own envelope. One transaction
+/// changes it together with the actor's <see cref="SnapshotIndex"/>, which also fences off a former <see cref="ActorIncarnation"/>.
+/// Every operation is idempotent, and is repeated after a failover until Akka's circuit breaker cancels it.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An actor disposes of its fields in PostStop.")]
 internal sealed class CheckpointSnapshotStore : SnapshotStore
@@ -29,9 +29,6 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>How long a stopping store waits for its saves. Akka gives its whole termination 10 s.</summary>
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
-
     private static readonly CheckpointAttributes Attributes = new()
     {
         Retention = Timeout.InfiniteTimeSpan,
@@ -42,6 +39,10 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly NamedTurns _turns = new();
+
+    /// <summary>The process may end when this phase times out, and the application's actors use some of its time.</summary>
+    private readonly TimeSpan _stopLimit =
+        CoordinatedShutdown.Get(Context.System).Timeout(CoordinatedShutdown.PhaseActorSystemTerminate) / 2;
 
     /// <summary>Large snapshots are sent one at a time, so that a recovery or another call waits behind at most one.</summary>
     private readonly SemaphoreSlim _large = new(1);
@@ -55,12 +56,21 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
     /// <summary>Akka calls for the deletion of a failed save with that very object, which tells the call from an actor's own.</summary>
     private readonly ConditionalWeakTable<SnapshotMetadata, SaveSnapshotFailure> _failedSaves = [];
 
-    private readonly ConcurrentDictionary<Task, bool> _saves = [];
+    /// <summary>The actors that have recovered from this store. An entry goes with its actor.</summary>
+    private readonly ConditionalWeakTable<IActorRef, ActorIncarnation> _incarnations = [];
+
+    /// <summary>Who has asked for the present operation. Akka does not pass that on.</summary>
+    private readonly AsyncLocal<IActorRef> _asker = new();
+
+    private readonly ConcurrentDictionary<Task, bool> _changes = [];
     private readonly OwnCheckpoint _checkpoint;
     private readonly OwnerStart _start;
 
     /// <summary>The last failure for lack of a host, unless an operation has got an answer since.</summary>
     private volatile CheckpointException? _outage;
+
+    /// <summary>Keeps the incarnations of this node in order when its clock is set back.</summary>
+    private long _lastBegan;
 
     public CheckpointSnapshotStore(Config config)
     {
@@ -74,66 +84,95 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
             ? Task.FromResult(new PersistenceHealthCheckResult(PersistenceHealthStatus.Degraded, outage.Message, outage))
             : base.CheckHealthAsync(cancellationToken);
 
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        _asker.Value = Sender;
+        try
+        {
+            return base.AroundReceive(receive, message);
+        }
+        finally
+        {
+            _asker.Value = ActorRefs.Nobody;
+        }
+    }
+
     protected override bool ReceivePluginInternal(object message)
     {
         if (message is SaveSnapshotFailure failure)
             _failedSaves.AddOrUpdate(failure.Metadata, failure);
-        return base.ReceivePluginInternal(message);
+        if (message is not TerminationHook)
+            return base.ReceivePluginInternal(message);
+        _ = FinishAsync(Self);
+        return true;
     }
 
     protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
+        // An actor recovers first, and may later read the snapshots of others.
+        var incarnation = NewIncarnation(persistenceId);
+        if (!_incarnations.TryGetValue(_asker.Value!, out var earlier) || earlier.PersistenceId == persistenceId)
+            _incarnations.AddOrUpdate(_asker.Value!, incarnation);
+
         SelectedSnapshot? found = null;
-        await RepeatAsync(persistenceId, FindAsync, limit: null, cancellationToken).ConfigureAwait(false);
+        await RepeatAsync(persistenceId, TryFindAsync, limit: null, cancellationToken).ConfigureAwait(false);
         return found;
 
-        async Task FindAsync(SnapshotIndex index)
+        async Task<bool> TryFindAsync(SnapshotIndex index)
         {
-            var entries = await index.ReadAsync(cancellationToken).ConfigureAwait(false);
-            foreach (var entry in entries.Where(entry => Matches(criteria, entry)).Reverse().TakeWhile(_ => found is null))
+            incarnation.Succeed(index);
+            foreach (var entry in index.Entries.Where(entry => Matches(criteria, entry)).Reverse())
+            {
                 if (await _checkpoint.TryReadAsync(SectionOf(entry), cancel: cancellationToken).ConfigureAwait(false) is { } bytes)
-                    found = new(entry, _system.Serialization.FindSerializerForType(typeof(Envelope)).FromBinary<Envelope>(bytes.ToArray()).Data);
+                {
+                    var serializer = _system.Serialization.FindSerializerForType(typeof(Envelope));
+                    found = new(entry, serializer.FromBinary<Envelope>(bytes.ToArray()).Data);
+                    return true;
+                }
+
+                // Either another node has just replaced the snapshot, or an earlier release has listed it and then failed to write it.
+                var present = await SnapshotIndex.ReadAsync(_checkpoint, persistenceId, cancellationToken).ConfigureAwait(false);
+                if (present.Position != index.Position)
+                    return false;
+            }
+
+            return true;
         }
     }
 
-    protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
+    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
-        var bytes = _system.Serialization.Serialize(new Envelope(snapshot));
-        var limit = bytes.Length >= LargeBytes ? _large : _small;
-        var save = RepeatAsync(metadata.PersistenceId, WriteAsync, limit, cancellationToken);
-        _saves[save] = true;
-        try
+        var incarnation = IncarnationOfAsker(metadata.PersistenceId);
+        return ChangeAsync($"save a snapshot of {metadata.PersistenceId}", () =>
         {
-            await save.ConfigureAwait(false);
-        }
-        finally
-        {
-            _saves.TryRemove(save, out _);
-        }
+            var bytes = _system.Serialization.Serialize(new Envelope(snapshot));
+            var limit = bytes.Length >= LargeBytes ? _large : _small;
+            return RepeatAsync(metadata.PersistenceId, index => TryWriteAsync(index, bytes), limit, cancellationToken);
+        });
 
-        async Task WriteAsync(SnapshotIndex index)
+        async Task<bool> TryWriteAsync(SnapshotIndex index, byte[] bytes)
         {
-            var listed = metadata;
-            await index.ChangeAsync(entries => listed = List(entries, metadata), cancellationToken).ConfigureAwait(false);
-            await _checkpoint.SetAsync(SectionOf(metadata), bytes, cancel: cancellationToken).ConfigureAwait(false);
+            incarnation.ThrowIfReplaced(index);
+            index.Entries.RemoveAll(entry => entry.SequenceNr == metadata.SequenceNr);
+            if (index.Entries.Count >= SnapshotsMax)
+            {
+                throw new InvalidOperationException(
+                    $"{metadata.PersistenceId} has {SnapshotsMax} snapshots, which is the limit: delete old ones with DeleteSnapshots.");
+            }
 
-            // An earlier snapshot with this sequence number keeps its time for as long as it is there.
-            if (listed.Timestamp != metadata.Timestamp)
-                await index.ChangeAsync(Replace, cancellationToken).ConfigureAwait(false);
-        }
-
-        void Replace(List<SnapshotMetadata> entries)
-        {
-            entries.RemoveAll(entry => entry.SequenceNr == metadata.SequenceNr);
-            entries.Add(metadata);
+            index.Entries.Add(metadata);
+            index.Writer = incarnation.Rank;
+            var save = index.ToTransaction().Set(SectionOf(metadata), bytes);
+            return await _checkpoint.TryCommitAsync(save, cancellationToken).ConfigureAwait(false);
         }
     }
 
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)
     {
+        // A failed save leaves nothing half done, and its sequence number may be that of the actor's only snapshot.
         var isOfFailedSave = _failedSaves.Remove(metadata);
         if (isOfFailedSave)
-            return UnlistIfAbsentAsync(metadata, cancellationToken);
+            return Task.CompletedTask;
 
         // An actor's DeleteSnapshot gives no time.
         var latest = metadata.Timestamp == default ? DateTime.MaxValue : metadata.Timestamp;
@@ -142,25 +181,33 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
 
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
-        return RepeatAsync(persistenceId, RemoveAsync, _small, cancellationToken);
+        var incarnation = IncarnationOfAsker(persistenceId);
+        return ChangeAsync(
+            $"delete snapshots of {persistenceId}", () => RepeatAsync(persistenceId, TryRemoveAsync, _small, cancellationToken));
 
-        async Task RemoveAsync(SnapshotIndex index)
+        async Task<bool> TryRemoveAsync(SnapshotIndex index)
         {
-            var chosen = (await index.ReadAsync(cancellationToken).ConfigureAwait(false)).Where(entry => Matches(criteria, entry)).ToHashSet();
+            var chosen = index.Entries.FindAll(entry => Matches(criteria, entry));
+            if (chosen is [])
+                return true;
+            incarnation.ThrowIfReplaced(index);
+            index.Entries.RemoveAll(entry => Matches(criteria, entry));
+            var deletion = index.ToTransaction();
             foreach (var entry in chosen)
-                await _checkpoint.TryDeleteSectionAsync(SectionOf(entry), cancel: cancellationToken).ConfigureAwait(false);
-            await index.ChangeAsync(entries => entries.RemoveAll(chosen.Contains), cancellationToken).ConfigureAwait(false);
+                deletion.Delete(SectionOf(entry));
+            return await _checkpoint.TryCommitAsync(deletion, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    protected override void PreStart() => _ = _start.StartAsync(CancellationToken.None);
+    protected override void PreStart()
+    {
+        // A plain stop would overtake what actors have sent from their PostStop. The hook is a message, and waits in line behind it.
+        _system.SystemGuardian.Tell(RegisterTerminationHook.Instance);
+        _ = _start.StartAsync(CancellationToken.None);
+    }
 
     protected override void PostStop()
     {
-        // Actors that have not waited for their answers are gone, and the process may end with the actor system.
-        var haveEnded = Task.WhenAny(Task.WhenAll(_saves.Keys)).Wait(StopLimit);
-        if (!haveEnded)
-            _system.Log.Warning("The snapshot store stops, and {0} snapshots may not have been saved.", _saves.Count);
         _start.Dispose();
         _ = _checkpoint.DisposeAsync().AsTask();
     }
@@ -171,49 +218,71 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
         entry.SequenceNr >= criteria.MinSequenceNr && entry.SequenceNr <= criteria.MaxSequenceNr
         && entry.Timestamp >= criteria.MinTimestamp.GetValueOrDefault() && entry.Timestamp <= criteria.MaxTimeStamp;
 
-    /// <returns>The entry with the snapshot's sequence number, which is added if there is none.</returns>
-    private static SnapshotMetadata List(List<SnapshotMetadata> entries, SnapshotMetadata snapshot)
+    private ActorIncarnation NewIncarnation(string persistenceId)
     {
-        if (entries.Find(entry => entry.SequenceNr == snapshot.SequenceNr) is { } earlier)
-            return earlier;
-        if (entries.Count >= SnapshotsMax)
-        {
-            throw new InvalidOperationException(
-                $"{snapshot.PersistenceId} has {SnapshotsMax} snapshots, which is the limit: delete old ones with DeleteSnapshots.");
-        }
-
-        entries.Add(snapshot);
-        return snapshot;
+        var now = TimeProvider.System.GetUtcNow().UtcTicks;
+        _lastBegan = Math.Max(now, _lastBegan + 1);
+        return new(persistenceId, _lastBegan);
     }
 
-    /// <summary>Cleans up after a failed save. It deletes no section, because that may be the actor's only snapshot.</summary>
-    private Task UnlistIfAbsentAsync(SnapshotMetadata failed, CancellationToken cancel)
-    {
-        return RepeatAsync(failed.PersistenceId, UnlistAsync, _small, cancel);
+    /// <summary>Each request of an asker that has not recovered counts as a new incarnation.</summary>
+    private ActorIncarnation IncarnationOfAsker(string persistenceId) =>
+        _incarnations.TryGetValue(_asker.Value!, out var known) && known.PersistenceId == persistenceId
+            ? known
+            : NewIncarnation(persistenceId);
 
-        async Task UnlistAsync(SnapshotIndex index)
+    /// <summary>Lets the actor system end when all changes have.</summary>
+    private async Task FinishAsync(IActorRef self)
+    {
+        var all = Task.WhenAll(_changes.Keys);
+        await all.WaitAsync(_stopLimit, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var left = _changes.Keys.Count(change => !change.IsCompleted);
+        if (left > 0)
+            _system.Log.Warning("The snapshot store stops after {0}, and {1} saves or deletions may not have been made.", _stopLimit, left);
+        _system.SystemGuardian.Tell(TerminationHookDone.Instance, self);
+    }
+
+    /// <summary>Runs a save or a deletion that <see cref="FinishAsync"/> waits for.</summary>
+    private async Task ChangeAsync(string what, Func<Task> change)
+    {
+        var running = LoggedAsync();
+        _changes[running] = true;
+        try
         {
-            // This write changes nothing. A read could overtake the unanswered write of the snapshot.
-            var exists = await _checkpoint.TrySetExpirationAsync(SectionOf(failed), null, cancel: cancel).ConfigureAwait(false);
-            if (!exists)
-                await index.ChangeAsync(entries => entries.RemoveAll(IsOfFailedSave), cancel).ConfigureAwait(false);
+            await running.ConfigureAwait(false);
+        }
+        finally
+        {
+            _changes.TryRemove(running, out _);
         }
 
-        bool IsOfFailedSave(SnapshotMetadata entry) => entry.SequenceNr == failed.SequenceNr;
+        // The actor may have stopped, and then nobody gets the answer.
+        async Task LoggedAsync()
+        {
+            try
+            {
+                await change().ConfigureAwait(false);
+            }
+            catch (Exception failure)
+            {
+                _system.Log.Warning("The snapshot store failed to {0}: {1}", what, failure.Message);
+                throw;
+            }
+        }
     }
 
     /// <summary>The operations of one actor run in their order. Each keeps its turn while it is repeated.</summary>
+    /// <param name="operation">Gets the actor's index, and returns false if another node has changed that since.</param>
     /// <param name="limit">Null for a load, because Akka limits the number of recoveries.</param>
     private async Task RepeatAsync(
-        string persistenceId, Func<SnapshotIndex, Task> operation, SemaphoreSlim? limit, CancellationToken cancel)
+        string persistenceId, Func<SnapshotIndex, Task<bool>> operation, SemaphoreSlim? limit, CancellationToken cancel)
     {
-        var index = new SnapshotIndex(_checkpoint, persistenceId);
-        using var turn = await _turns.WaitAsync(index.Id, cancel).ConfigureAwait(false);
+        using var turn = await _turns.WaitAsync(SnapshotIndex.IdOf(persistenceId), cancel).ConfigureAwait(false);
         if (limit is not null)
             await limit.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
-            await UntilDoneAsync(persistenceId, () => operation(index), cancel).ConfigureAwait(false);
+            await UntilDoneAsync(persistenceId, operation, cancel).ConfigureAwait(false);
         }
         finally
         {
@@ -221,15 +290,17 @@ internal sealed class CheckpointSnapshotStore : SnapshotStore
         }
     }
 
-    private async Task UntilDoneAsync(string persistenceId, Func<Task> operation, CancellationToken cancel)
+    private async Task UntilDoneAsync(string persistenceId, Func<SnapshotIndex, Task<bool>> operation, CancellationToken cancel)
     {
         while (true)
         {
             try
             {
-                await operation().ConfigureAwait(false);
+                var index = await SnapshotIndex.ReadAsync(_checkpoint, persistenceId, cancel).ConfigureAwait(false);
+                var isDone = await operation(index).ConfigureAwait(false);
                 _outage = null;
-                return;
+                if (isDone)
+                    return;
             }
             catch (CheckpointException outage) when (outage.Status.IsOutage())
             {

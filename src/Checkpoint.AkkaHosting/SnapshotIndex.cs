@@ -5,41 +5,60 @@ using Akka.Persistence;
 namespace Checkpoint.Client;
 
 /// <summary>
-/// The list of one actor's snapshots: the section <c>index/ID</c>, with a line <c>SEQUENCE TICKS</c> for each, in ascending order. Ticks
-/// are .NET's, in UTC.
+/// The list of one actor's snapshots, as it was read: the section <c>index/ID</c>, with a line <c>SEQUENCE TICKS</c> for each, in ascending
+/// order. Ticks are .NET's, in UTC.
 /// </summary>
-internal sealed class SnapshotIndex(ICheckpoint checkpoint, string persistenceId)
+internal sealed class SnapshotIndex
 {
-    public SectionId Id { get; } = new($"index/{persistenceId}");
+    /// <summary>The line with this sequence number has <see cref="Writer"/>. Nodes of 0.9 keep it, and never select it.</summary>
+    private const long WriterLine = -1;
 
-    public async Task<List<SnapshotMetadata>> ReadAsync(CancellationToken cancel) => Parse(await checkpoint.TryReadAsync(Id, cancel: cancel).ConfigureAwait(false));
+    private readonly SectionId _id;
 
-    /// <summary>A conditional write, which starts over if another node has written in between.</summary>
-    public async Task ChangeAsync(Action<List<SnapshotMetadata>> change, CancellationToken cancel)
+    private SnapshotIndex(SectionId id, SectionPosition? position) => (_id, Position) = (id, position);
+
+    /// <summary>Null if the actor has no index.</summary>
+    public SectionPosition? Position { get; }
+
+    public List<SnapshotMetadata> Entries { get; } = [];
+
+    /// <summary>The <see cref="ActorIncarnation.Rank"/> of the latest incarnation that has saved, or 0.</summary>
+    public long Writer { get; set; }
+
+    public static SectionId IdOf(string persistenceId) => new($"index/{persistenceId}");
+
+    public static async Task<SnapshotIndex> ReadAsync(ICheckpoint checkpoint, string persistenceId, CancellationToken cancel)
     {
-        for (var isDone = false; !isDone;)
+        var id = IdOf(persistenceId);
+        var found = await checkpoint.TryReadSectionAsync(id, cancel: cancel).ConfigureAwait(false);
+        var index = new SnapshotIndex(id, found?.Position);
+        var text = found is { } section ? Encoding.ASCII.GetString(section.Data.Span) : "";
+        foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            var found = await checkpoint.TryReadSectionAsync(Id, cancel: cancel).ConfigureAwait(false);
-            var entries = Parse(found?.Data);
-            change(entries);
-            var text = Encoding.ASCII.GetBytes(string.Concat(entries.OrderBy(entry => entry.SequenceNr).Select(entry => $"{entry.SequenceNr} {entry.Timestamp.Ticks}\n")));
-            isDone = (found, entries) switch
-            {
-                (null, []) => true,
-                ({ } old, _) when old.Data.Span.SequenceEqual(text) => true,
-                (null, _) => await checkpoint.TryCreateSectionAsync(Id, text, cancel: cancel).ConfigureAwait(false),
-                ({ } old, []) => await checkpoint.TryDeleteSectionAsync(Id, old.Position, cancel).ConfigureAwait(false),
-                ({ } old, _) => await checkpoint.TrySetAsync(Id, text, old.Position, cancel: cancel).ConfigureAwait(false),
-            };
+            if (line.Split(' ') is not [var sequence, var ticks])
+                throw new InvalidDataException($"Section {id} of {checkpoint.Name} is not an index of snapshots.");
+            if (Number(sequence) == WriterLine)
+                index.Writer = Number(ticks);
+            else
+                index.Entries.Add(new(persistenceId, Number(sequence), new DateTime(Number(ticks), DateTimeKind.Utc)));
         }
+
+        return index;
     }
 
-    private static long Number(string digits) => long.Parse(digits, CultureInfo.InvariantCulture);
+    /// <summary>A transaction that writes this index, unless another node has written since it was read.</summary>
+    public CheckpointTransaction ToTransaction()
+    {
+        var transaction = new CheckpointTransaction().IfUnchanged(_id, Position);
+        if (Entries is [])
+            return transaction.Delete(_id);
 
-    private List<SnapshotMetadata> Parse(ReadOnlyMemory<byte>? text) =>
-    [
-        .. Encoding.ASCII.GetString(text.GetValueOrDefault().Span).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ') is [var sequence, var ticks]
-            ? new SnapshotMetadata(persistenceId, Number(sequence), new DateTime(Number(ticks), DateTimeKind.Utc))
-            : throw new InvalidDataException($"Section {Id} of {checkpoint.Name} is not an index of snapshots.")),
-    ];
+        var lines = Entries.OrderBy(entry => entry.SequenceNr).Select(entry => Line(entry.SequenceNr, entry.Timestamp.Ticks));
+        var writer = Writer > 0 ? Line(WriterLine, Writer) : "";
+        return transaction.Set(_id, Encoding.ASCII.GetBytes(writer + string.Concat(lines)));
+    }
+
+    private static string Line(long sequence, long ticks) => string.Create(CultureInfo.InvariantCulture, $"{sequence} {ticks}\n");
+
+    private static long Number(string digits) => long.Parse(digits, CultureInfo.InvariantCulture);
 }
