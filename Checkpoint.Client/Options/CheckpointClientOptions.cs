@@ -26,17 +26,19 @@ public sealed record CheckpointClientOptions
     /// <value>1 to 128 bytes of UTF-8; program and process id by default.</value>
     public string ClientName { get; init; } = $"{AppDomain.CurrentDomain.FriendlyName}/{Environment.ProcessId}";
 
-    /// <summary>An address of this machine that the hosts can reach; the port is chosen by the system. Unused with <see cref="ActorSystem"/>.</summary>
+    /// <summary>An address of this machine that the hosts can reach; the port is chosen by the system.</summary>
+    /// <value>By default loopback, or the address of <see cref="ActorSystem"/>.</value>
     public string ClientAddress { get; init; } = "127.0.0.1";
 
     /// <summary>
     /// The file of the hosts' <c>checkpoint.secret-file</c>, which a host makes at its first start (a client waits for it) and this program's user must be allowed to read.
-    /// Empty: they ask for none. Unused with <see cref="ActorSystem"/>.
+    /// Empty: they ask for none. Unused if <see cref="ActorSystem"/> has credentials of its own.
     /// </summary>
     /// <value>By default what the environment variable CHECKPOINT_SECRET_FILE says.</value>
     public string SecretFile { get; init => field = value ?? ""; } = Environment.GetEnvironmentVariable("CHECKPOINT_SECRET_FILE") ?? "";
 
-    /// <summary>Mutual TLS, as the hosts' <c>checkpoint.tls</c>; null: plain. Unused with <see cref="ActorSystem"/>.</summary>
+    /// <summary>Mutual TLS, as the hosts' <c>checkpoint.tls</c>; null: plain.</summary>
+    /// <remarks>Unused if <see cref="ActorSystem"/> has credentials of its own.</remarks>
     public TlsOptions? Tls { get; init; }
 
     /// <summary>Time for <see cref="CheckpointClient.ConnectAsync(CheckpointClientOptions, CancellationToken)"/> until a host has to serve.</summary>
@@ -82,11 +84,12 @@ public sealed record CheckpointClientOptions
     public Action<string>? OnWarning { get; init; }
 
     /// <summary>
-    /// An actor system to live in instead of an own one. It needs <c>akka.actor.provider = remote</c> (or cluster) and is not ended by the client.
+    /// An actor system to live in instead of an own one. The client does not end it, and outlives its shutdown. If its remoting cannot
+    /// prove <see cref="SecretFile"/> or <see cref="Tls"/>, the client starts its own beside it.
     /// </summary>
     public ActorSystem? ActorSystem { get; init; }
 
-    /// <summary>HOCON laid over the own actor system's configuration, for example a log level. Unused with <see cref="ActorSystem"/>.</summary>
+    /// <summary>HOCON laid over the own actor system's configuration, for example a log level.</summary>
     /// <value>The keys of Akka's DotNetty transport are refused, because the client does not use it.</value>
     public string Hocon { get; init => field = value ?? ""; } = "";
 

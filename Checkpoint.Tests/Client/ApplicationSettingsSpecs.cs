@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Tools.Client;
 using Akka.Configuration;
 using Akka.Event;
 using Checkpoint.Client;
@@ -68,7 +69,6 @@ public sealed class ApplicationSettingsSpecs(ApplicationSettingsSpecs.OneHost ho
     [Theory(DisplayName = "An actor system that can never reach a host is refused at once, with the cause")]
     [InlineData("checkpoint", "", "give it another name")]
     [InlineData("application", "akka.actor.serialize-creators = on", "serialize-creators")]
-    [InlineData("application", "akka.actor.provider = local", "akka.actor.provider")]
     public async Task Refused(string name, string settings, string cause)
     {
         var options = OptionsIn(name, settings);
@@ -76,6 +76,29 @@ public sealed class ApplicationSettingsSpecs(ApplicationSettingsSpecs.OneHost ho
         var refusal = await Assert.ThrowsAsync<ArgumentException>(async () => await CheckpointClient.ConnectAsync(options));
 
         Assert.Contains(cause, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory(DisplayName = "The application's own cluster clients keep the serializer that it has chosen")]
+    [InlineData("off", "ClusterClientMessageSerializer")]
+    [InlineData("on", "NewtonSoftJsonSerializer")]
+    public async Task Serializer(string legacy, string expected)
+    {
+        var options = OptionsIn("application", $"akka.cluster.client.use-legacy-serialization = {legacy}");
+
+        await using var client = await CheckpointClient.ConnectAsync(options);
+
+        Assert.Equal(expected, _system!.Serialization.FindSerializerForType(typeof(ClusterClient.Send)).GetType().Name);
+    }
+
+    [Fact(DisplayName = "A client that is made after its actor system has shut down connects with that system's credentials")]
+    public async Task After_the_end()
+    {
+        var options = OptionsIn("application", "") with { SecretFile = "" };
+        await _system!.Terminate();
+
+        await using var client = await CheckpointClient.ConnectAsync(options);
+
+        Assert.Equal(ConnectionStatus.Connected, client.Status);
     }
 
     [Fact(DisplayName = "A session through Akka warns of frames that are too small for large sections")]

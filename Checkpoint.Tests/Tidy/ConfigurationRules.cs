@@ -56,6 +56,7 @@ public sealed partial class ConfigurationRules
         .Except(new[] { "HostConfiguration", "NetworkRules", "Akka/AkkaRules", "Akka/AkkaValues" }.Select(name => $"Checkpoint.Host/Configuration/{name}.cs")) // Akka's own keys.
         .Except(["Checkpoint.Actors/Dispatch/SpareThreads.cs"]) // A key of Akka's dispatchers, which no operator sets.
         .Except(["Checkpoint.Client/Connection/Cluster/ClientSystem.cs"]) // Akka's keys in an application's actor system.
+        .Except(["Checkpoint.Client/Connection/Cluster/ApplicationSystem.cs"]) // The same.
         .Except(["Checkpoint.Actors/Membership/ReleaseRole.cs"]) // Akka's roles, to which the host adds one.
         .Except(["Checkpoint.Host/Journal/Storage/SqliteJournal.cs"]) // A key of Akka's plugin block, which the host sets itself.
         .Except(["src/Checkpoint.Transport/SocketTransportOptions.cs"])); // A section below Akka's, read by an assembly that knows nothing of ours.

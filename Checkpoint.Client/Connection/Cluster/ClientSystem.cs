@@ -28,10 +28,12 @@ internal static class ClientSystem
         }
         """).WithFallback(ClusterClientReceptionist.DefaultConfig());
 
+    /// <param name="inherited">See <see cref="ApplicationSystem.SettingsOf"/>.</param>
     /// <exception cref="ArgumentException">The Hocon is none, or no system starts with it: the innermost cause.</exception>
-    public static ActorSystem Create(CheckpointClientOptions options)
+    public static ActorSystem Create(CheckpointClientOptions options, Config? inherited = null)
     {
         var config = Parsed(options.Hocon)
+            .WithFallback(inherited ?? Config.Empty)
             .WithFallback(Own(options))
             .WithFallback(Serializers())
             .WithFallback(ConfigurationFactory.ParseString(WorkerExecutor.Hocon))
@@ -68,10 +70,6 @@ internal static class ClientSystem
     /// <exception cref="ArgumentException">It cannot do what the client needs.</exception>
     public static void Adopt(ActorSystem system, CheckpointClientOptions options)
     {
-        if (system is not ExtendedActorSystem { Provider: Akka.Remote.IRemoteActorRefProvider })
-            throw new ArgumentException($"actor system '{system.Name}' has no remoting: akka.actor.provider must be remote or cluster");
-        if (options.Transport == ClientTransport.Tcp && SocketTransport.Of(system) is null)
-            throw new ArgumentException($"actor system '{system.Name}' has no {SocketTransport.Section}, by whose secret and certificates TCP endpoints are reached");
         if (system.Settings.SerializeAllCreators)
             throw new ArgumentException(
                 $"actor system '{system.Name}' has akka.actor.serialize-creators = on, with which its remoting cannot connect to a host: "
@@ -87,7 +85,10 @@ internal static class ClientSystem
     public static ClusterClientSettings ClusterClientSettingsOf(ActorSystem system)
     {
         var config = system.Name == OwnName ? system.Settings.Config : ClusterClientDefaults;
-        return ClusterClientSettings.Create(config.GetConfig("akka.cluster.client"));
+
+        // A ClusterClient applies this setting to its whole system. It changes nothing that we send to hosts.
+        var isLegacy = system.Settings.Config.GetBoolean("akka.cluster.client.use-legacy-serialization");
+        return ClusterClientSettings.Create(config.GetConfig("akka.cluster.client")).WithUseLegacySerialization(isLegacy);
     }
 
     /// <summary>Small sections still work with small frames, so this is no reason to refuse the system.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Dispatch.SysMsg;
 using Akka.Remote;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
@@ -20,6 +21,7 @@ internal sealed class ClusterFinder : ReceiveActor
     private readonly ContactBook _contacts;
     private readonly ClientTransport _transport;
     private readonly GatewayWays _gateways;
+    private readonly Action _stopped;
     private readonly MissingSecretCheck? _secretCheck;
     private readonly SocketTransport? _sockets = SocketTransport.Of(Context.System);
     private WrongCredentialsCheck? _credentialsCheck;
@@ -29,11 +31,11 @@ internal sealed class ClusterFinder : ReceiveActor
     private (ConnectionEffect.Join Join, ImmutableHashSet<ActorPath> Asked)? _joining;
     private SessionLink? _link;
 
-    /// <param name="contacts">Receptionists to begin with.</param>
-    public ClusterFinder(ClientConnection connection, ConnectionSetup setup, IReadOnlyList<ActorPath> contacts, ClientTransport transport)
+    /// <param name="stopped">Is called when this actor has stopped.</param>
+    public ClusterFinder(ClientConnection connection, ConnectionSetup setup, ContactBook book, ClientTransport transport, Action stopped)
     {
-        (_connection, _setup, _transport) = (connection, setup, transport);
-        _contacts = new ContactBook(contacts);
+        (_connection, _setup, _contacts, _transport, _stopped) = (connection, setup, book, transport, stopped);
+        var contacts = book.Given;
         _gateways = new GatewayWays(connection, setup, _sockets, isTcpOnly: transport == ClientTransport.Tcp);
         if (_sockets is { HasCredentials: true })
             _credentialsCheck = new WrongCredentialsCheck(connection, _sockets, contacts);
@@ -47,19 +49,29 @@ internal sealed class ClusterFinder : ReceiveActor
         Receive<GatewayTried>(OnGatewayTried);
         Receive<DisassociatedEvent>(OnDisassociated);
         Receive<AssociationErrorEvent>(failed => Unreachable(failed.RemoteAddress, CauseOf(failed)));
+        Receive<TerminationHook>(_ => Context.Stop(Self));
         ReceiveAny(OnSessionMessage);
     }
 
-    public static Props Props(ClientConnection connection, ConnectionSetup setup, IReadOnlyList<ActorPath> contacts, ClientTransport transport) =>
-        Akka.Actor.Props.Create(() => new ClusterFinder(connection, setup, contacts, transport));
+    public static Props Props(
+        ClientConnection connection, ConnectionSetup setup, ContactBook book, ClientTransport transport, Action stopped) =>
+        Akka.Actor.Props.Create(() => new ClusterFinder(connection, setup, book, transport, stopped)).WithDeploy(Deploy.Local);
 
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
+
+        // The hook comes after the application's actors have stopped, when remoting begins to end.
+        ((ExtendedActorSystem)Context.System).SystemGuardian.Tell(RegisterTerminationHook.Instance);
     }
 
-    protected override void PostStop() => _connection.Close("the client's actor system has ended");
+    protected override void PostStop()
+    {
+        _stopped();
+        if (_link is { } link)
+            _connection.Broken(link, "its actor system has ended");
+    }
 
     /// <summary>Another instance would know nothing of the first one's session.</summary>
     protected override void PreRestart(Exception reason, object message)

@@ -13,6 +13,8 @@ internal sealed class ContactBook(IEnumerable<ActorPath> given)
     private readonly ImmutableHashSet<ActorPath> _given = [.. given];
     private readonly List<ActorPath> _learned = [];
 
+    public IReadOnlyList<ActorPath> Given => [.. _given];
+
     public void Learn(IEnumerable<ActorPath> contacts)
     {
         foreach (var contact in contacts)

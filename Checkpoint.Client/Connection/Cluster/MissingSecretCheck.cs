@@ -30,7 +30,6 @@ internal sealed class MissingSecretCheck(ClientConnection connection, IEnumerabl
             return;
         connection.Deny(
             $"the host at {host}:{port} asks for the cluster's secret, and this client has none. Set the environment variable "
-            + "CHECKPOINT_SECRET_FILE, or the option SecretFile, to the file of the hosts' checkpoint.secret-file, and leave the option "
-            + "ActorSystem unset or configure it as samples/Accounts does");
+            + "CHECKPOINT_SECRET_FILE, or the option SecretFile, to the file of the hosts' checkpoint.secret-file");
     }
 }
