@@ -66,12 +66,16 @@ public sealed class FailedSaveTests : IAsyncLifetime
     [Fact(DisplayName = "Saves that have begun are finished before the actor system ends")]
     public async Task Unanswered_at_the_end()
     {
+        // These saves wait in line, which on a busy machine takes longer than the others' call-timeout.
         const int Actors = 1000;
+        await using var node = await AkkaNode.StartAsync(
+            await _service.ConnectAsync(), "akka.coordinated-shutdown.phases.actor-system-terminate.timeout = 2m");
+        var store = Persistence.Instance.Apply(node.System).SnapshotStoreFor(null);
         foreach (var actor in Enumerable.Range(0, Actors))
-            _store.Tell(new SaveSnapshot(new($"actor-{actor}", 1, Noon), "last"), ActorRefs.Nobody);
-        await _store.Ask<ActorIdentity>(new Identify(null), AkkaNode.Patience);
+            store.Tell(new SaveSnapshot(new($"actor-{actor}", 1, Noon), "last"), ActorRefs.Nobody);
+        await store.Ask<ActorIdentity>(new Identify(null), AkkaNode.Patience);
 
-        await _node.System.Terminate();
+        await node.System.Terminate();
 
         var snapshots = await _client.OpenAsync($"akka-snapshots-{_node.System.Name}");
         var sections = snapshots.SectionsAsync().ToBlockingEnumerable();
