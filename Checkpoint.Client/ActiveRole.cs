@@ -23,12 +23,15 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
     /// <summary>This session may own the section, or may come to own it by a create that is on its way.</summary>
     private bool _mayOwn;
 
+    private volatile bool _isLeading;
+
     private CheckpointClient _session = null!;
 
     private CallDoor Calls => _session.Calls;
 
     public async Task<T> RunAsync(CancellationToken cancel)
     {
+        using var gauge = ClientGauges.Leader.Add(section.ToString(), () => _isLeading ? 1 : 0);
         using var turn = await owner.Turns.WaitAsync(section, cancel).ConfigureAwait(false);
         while (true)
         {
@@ -138,7 +141,9 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
             var isKept = false;
             try
             {
-                if ((lease.Confirm() ?? lease.KeepUntil(working = Task.Run(() => work(fencing, ended.Token), ended.Token))) is { } why)
+                var unconfirmed = lease.Confirm();
+                _isLeading = unconfirmed is null;
+                if ((unconfirmed ?? lease.KeepUntil(working = Task.Run(() => work(fencing, ended.Token), ended.Token))) is { } why)
                     owner.TurnLost?.Invoke(section, why);
                 else
                     isKept = true;
@@ -146,6 +151,7 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
             }
             finally
             {
+                _isLeading = false;
                 if (!isKept)
                     ended.Cancel(); // Also when a listener of the application has thrown: nobody watches the lease any more.
             }

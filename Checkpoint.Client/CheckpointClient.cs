@@ -11,6 +11,7 @@ namespace Checkpoint.Client;
 public sealed class CheckpointClient : ICheckpointClient
 {
     private readonly ClusterWay? _cluster;
+    private readonly IDisposable? _gauge;
     private readonly IgnoredRetentions _ignoredRetentions = new();
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -46,6 +47,12 @@ public sealed class CheckpointClient : ICheckpointClient
         var connection = new ClientConnection(setup);
         Calls = new CallDoor(connection, setup, options.CallTimeout);
         Writes = new(Calls, () => HasProtocolAsync(ProtocolFor.Standbys, CancellationToken.None));
+        if (use != SessionUse.Leaderships)
+        {
+            var hosts = options.IsLocal ? options.SocketPath : string.Join(',', options.ContactPoints);
+            _gauge = ClientGauges.Connected.Add(hosts, () => Status == ConnectionStatus.Connected ? 1 : 0);
+        }
+
         if (join is not null)
             connection.StartWith(join);
         else if (options.IsLocal)
@@ -143,16 +150,21 @@ public sealed class CheckpointClient : ICheckpointClient
         CancellationToken cancel = default)
     {
         var wanted = (attributes ?? CheckpointAttributes.Default).ToCreationAttributes();
-        var opened = await OpenExactlyAsync(name, wanted, access, cancel).ConfigureAwait(false);
         if (ActiveNames.Checkpoint.Equals(name))
-            return opened; // Its retention is fixed.
-        var raised = opened.Attributes with { NamedRetention = attributes?.NamedRetention };
-        var raise = new OwnerRaise(this, opened, raised, warning => Warn(this, warning))
+            return await OpenExactlyAsync(name, wanted, access, cancel).ConfigureAwait(false); // Its retention is fixed.
+        return await CallSpan.RunAsync(nameof(OpenOrCreateAsync), name, OpenAndRaiseAsync).ConfigureAwait(false);
+
+        async ValueTask<ICheckpoint> OpenAndRaiseAsync()
         {
-            MayRead = access.HasFlag(OpenFlags.Read),
-            Ignored = _ignoredRetentions,
-        };
-        return await raise.RunAsync(cancel).ConfigureAwait(false);
+            var opened = await OpenExactlyAsync(name, wanted, access, cancel).ConfigureAwait(false);
+            var raised = opened.Attributes with { NamedRetention = attributes?.NamedRetention };
+            var raise = new OwnerRaise(this, opened, raised, warning => Warn(this, warning))
+            {
+                MayRead = access.HasFlag(OpenFlags.Read),
+                Ignored = _ignoredRetentions,
+            };
+            return await raise.RunAsync(cancel).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc/>
@@ -192,6 +204,7 @@ public sealed class CheckpointClient : ICheckpointClient
     {
         if (IsKept?.Invoke() != true && Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
+            _gauge?.Dispose();
             Calls.Connection.Close("the client was disposed of");
             if (_handlerThread != Thread.CurrentThread) // The end is announced only after a running handler has returned.
                 await _closed.Task.ConfigureAwait(false);
@@ -222,6 +235,9 @@ public sealed class CheckpointClient : ICheckpointClient
         return Handle(name, await Calls.CallAsync<SessionProtocol.Opened>(open, cancel).ConfigureAwait(false));
     }
 
+    /// <summary>Whether an earlier call has found that host protocol.</summary>
+    internal bool IsKnownToHave(int protocol) => _knownProtocol >= protocol;
+
     /// <summary>
     /// Whether the cluster has that host protocol. A host of 0.9 ends the session at a command that it does not know, so ask before sending
     /// one. The protocol never falls, so only a no costs another call.
@@ -229,7 +245,7 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <exception cref="CheckpointException">No host has said it in the time of a call.</exception>
     internal async ValueTask<bool> HasProtocolAsync(int protocol, CancellationToken cancel)
     {
-        if (_knownProtocol >= protocol)
+        if (IsKnownToHave(protocol))
             return true;
         var hosts = await Calls.CallAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel).ConfigureAwait(false);
         if (hosts.Protocol == 0)

@@ -24,8 +24,11 @@ public static class CheckpointOwner
     {
         ArgumentNullException.ThrowIfNull(client);
         attributes ??= CheckpointAttributes.Default;
-        var opened = await OpenAsync(client, name, attributes, Access, cancel).ConfigureAwait(false);
-        return await RaiseAsync(client, opened, attributes, warn, cancel).ConfigureAwait(false);
+        return await CallSpan.RunAsync(nameof(OpenAsOwnerAsync), name, async () =>
+        {
+            var opened = await OpenAsync(client, name, attributes, Access, cancel).ConfigureAwait(false);
+            return await RaiseAsync(client, opened, attributes, warn, cancel).ConfigureAwait(false);
+        }).ConfigureAwait(false);
     }
 
     /// <summary>As <see cref="OpenAsOwnerAsync"/>. Like the opens below, it gives a handle that follows the name.</summary>

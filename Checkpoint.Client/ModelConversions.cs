@@ -86,7 +86,16 @@ internal static class ModelConversions
 
     /// <param name="date">Null for never.</param>
     /// <returns>Nanoseconds since 1970 UTC.</returns>
-    public static long NanosecondsOf(DateTimeOffset? date) => date is { } at ? AisTime.FromUtc(at) : AisTime.End;
+    public static long NanosecondsOf(DateTimeOffset? date) =>
+        date is { } at ? Math.Max(AisTime.FromUtc(at), RelativeExpirations.LowestTime) : AisTime.End;
+
+    /// <returns>As <see cref="ContentOp.Set"/> takes it. A duration needs a <see cref="SessionProtocol.Commit"/>.</returns>
+    public static long NanosecondsOf(SectionExpiration expiration) => expiration switch
+    {
+        { IsKept: true } => ContentOp.Set.Kept,
+        { Duration: { } duration } => RelativeExpirations.Of(AisTime.FromTimeSpan(duration)),
+        _ => NanosecondsOf(expiration.Time),
+    };
 
     private static TimeSpan RetentionOf(long nanoseconds) => nanoseconds == AisTime.End ? Timeout.InfiniteTimeSpan : AisTime.ToTimeSpan(nanoseconds);
 

@@ -47,6 +47,7 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
 
     private async Task RetryAsync()
     {
+        using var polling = CallSpan.Suppress();
         var isOver = false;
         while (!isOver)
         {

@@ -7,7 +7,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Client;
 
 /// <summary>A checkpoint that one client has open at the service.</summary>
-internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
+internal sealed class SessionCheckpoint : ICheckpoint, IFollowable, IClientHandle
 {
     /// <summary>Sections fetched at a time while iterating.</summary>
     private const int SectionsAtATime = 256;
@@ -17,6 +17,7 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
 
     private readonly CheckpointClient _client;
     private readonly ulong _id;
+    private readonly CommitGate _writes;
     private readonly ChangeGate _changes = new();
     private readonly Lock _limitsGate = new();
     private int _isDisposed;
@@ -25,6 +26,7 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
         CheckpointClient client, ulong id, CheckpointName name, IncarnationId incarnation, CreationAttributes attributes)
     {
         (_client, _id) = (client, id);
+        _writes = new(client, this);
         Name = name;
         Incarnation = incarnation;
         ExactAttributes = attributes;
@@ -44,6 +46,8 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
 
     /// <summary>Not rounded to .NET's types, as <see cref="Attributes"/> are.</summary>
     private CreationAttributes ExactAttributes { get; set; }
+
+    object IClientHandle.Client => _client;
 
     public CheckpointName Name { get; }
 
@@ -66,14 +70,14 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
     }
 
     public async ValueTask CommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
-        await ChangeAsync(OpOf(transaction), cancel).ConfigureAwait(false);
+        await CommitAsync(transaction, OpOf(transaction), AisStatus.Ok, cancel).ConfigureAwait(false);
 
     /// <returns>The sequence of the update; 0 if it changes nothing.</returns>
     internal async ValueTask<long> CommitInTermAsync(CheckpointTransaction transaction, CancellationToken cancel) =>
         CallDoor.Expect<SessionProtocol.Committed>(await ChangeAsync(OpOf(transaction), cancel).ConfigureAwait(false)).Position;
 
     public ValueTask<bool> TryCommitAsync(CheckpointTransaction transaction, CancellationToken cancel = default) =>
-        TryChangeAsync(OpOf(transaction), AisStatus.FailedOperation, cancel);
+        CommitAsync(transaction, OpOf(transaction), AisStatus.FailedOperation, cancel);
 
     public ValueTask<SectionId> CreateSectionAsync(
         SectionId id, ReadOnlyMemory<byte> data = default, DateTimeOffset? expiration = null, CancellationToken cancel = default) =>
@@ -156,12 +160,9 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
         IReadOnlyList<ReadElement> elements, CancellationToken cancel = default) =>
         (await _client.Calls.CallAsync<SessionProtocol.Data>(new SessionProtocol.Read(_id, WithoutNull(elements)), cancel).ConfigureAwait(false)).Buffers;
 
-    public async IAsyncEnumerable<SectionInfo> SectionsAsync(
-        SectionsChosen chosen = SectionsChosen.Any, DateTimeOffset? time = null, [EnumeratorCancellation] CancellationToken cancel = default)
-    {
-        await foreach (var section in DescriptorsAsync(chosen, time, cancel).ConfigureAwait(false))
-            yield return section.ToInfo();
-    }
+    public IAsyncEnumerable<SectionInfo> SectionsAsync(
+        SectionsChosen chosen = SectionsChosen.Any, DateTimeOffset? time = null, CancellationToken cancel = default) =>
+        CallSpan.Around(nameof(SectionsAsync), Name, DescriptorsAsync(chosen, time, cancel).Select(section => section.ToInfo()));
 
     internal async IAsyncEnumerable<SectionDescriptor> DescriptorsAsync(
         SectionsChosen chosen, DateTimeOffset? time, [EnumeratorCancellation] CancellationToken cancel)
@@ -352,12 +353,12 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
         {
             { Data: { } data } => SetOf(change.Id, data, change.Expiration),
             { Expiration.IsKept: true } => new ContentOp.DeleteSection(change.Id),
-            _ => new ContentOp.SetExpiration(change.Id, ModelConversions.NanosecondsOf(change.Expiration.Time)),
+            _ => new ContentOp.SetExpiration(change.Id, ModelConversions.NanosecondsOf(change.Expiration)),
         }));
     }
 
     private static ContentOp.Set SetOf(SectionId id, ReadOnlyMemory<byte> data, SectionExpiration expiration) =>
-        new(id, data, expiration.IsKept ? ContentOp.Set.Kept : ModelConversions.NanosecondsOf(expiration.Time));
+        new(id, data, ModelConversions.NanosecondsOf(expiration));
 
     /// <summary>A position of another life of the checkpoint is older than every update of this one, which begin at 1.</summary>
     private ContentOp If(SectionPosition? position, ContentOp change) =>
@@ -369,15 +370,32 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable
     /// <returns>False when it ended in <paramref name="expected"/>.</returns>
     private async ValueTask<bool> TryChangeAsync(ContentOp op, AisStatus expected, CancellationToken cancel)
     {
-        var answer = await _client.Writes.SendAsync(this, CommandOf(op), expected, cancel).ConfigureAwait(false);
+        var answer = await SendAsync(op, expected, cancel).ConfigureAwait(false);
         return answer.Status != expected && CallDoor.OkOrThrow(answer).Status == AisStatus.Ok;
     }
 
-    private async ValueTask<SessionProtocol.Answer> ChangeAsync(ContentOp op, CancellationToken cancel) =>
-        CallDoor.OkOrThrow(await _client.Writes.SendAsync(this, CommandOf(op), AisStatus.Ok, cancel).ConfigureAwait(false));
+    /// <returns>False when it ended in <paramref name="expected"/>, unless that is Ok.</returns>
+    private async ValueTask<bool> CommitAsync(CheckpointTransaction transaction, ContentOp op, AisStatus expected, CancellationToken cancel)
+    {
+        var answer = await SendAsync(op, expected, cancel, transaction.WantsPosition).ConfigureAwait(false);
+        if (answer.Status != AisStatus.Ok && answer.Status == expected)
+            return false;
+        if (CallDoor.OkOrThrow(answer).Body is SessionProtocol.Committed committed)
+            transaction.Position = new(Incarnation, committed.Position);
+        return true;
+    }
 
-    private SessionProtocol.Change CommandOf(ContentOp op) =>
-        Term is { } term ? new SessionProtocol.Commit(_id, op, term) : new SessionProtocol.Change(_id, op);
+    private async ValueTask<SessionProtocol.Answer> ChangeAsync(ContentOp op, CancellationToken cancel) =>
+        CallDoor.OkOrThrow(await SendAsync(op, AisStatus.Ok, cancel).ConfigureAwait(false));
+
+    /// <summary>Every write of this handle passes here.</summary>
+    private ValueTask<SessionProtocol.Answer> SendAsync(
+        ContentOp op, AisStatus expected, CancellationToken cancel, bool wantsPosition = false)
+    {
+        var isCommit = Term is not null || wantsPosition || RelativeExpirations.AreIn(op);
+        var change = isCommit ? new SessionProtocol.Commit(_id, op, Term) : new SessionProtocol.Change(_id, op);
+        return _writes.SendAsync(change, expected, cancel);
+    }
 
     private ValueTask<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command, CancellationToken cancel) =>
         _client.Calls.CallAsync(command, cancel);

@@ -53,6 +53,10 @@ groups:
       - alert: CheckpointHostSlow
         expr: max by (job, cluster) (checkpoint_host_slow) == 1
         annotations: { summary: "A host slows the cluster, has left for that reason, or is on probation; 'checkpoint status' says why" }
+      - alert: CheckpointLimitNear
+        expr: max by (job, cluster) (checkpoint_sections_fill_ratio) >= 0.8
+        for: 1m
+        annotations: { summary: "A checkpoint uses {{ $value | humanizePercentage }} of its MaxSections; 'checkpoint status' names it" }
       - alert: CheckpointLimitReached
         expr: max by (job, cluster) (checkpoint_limit_reached) == 1
         annotations: { summary: "A limit of a checkpoint refuses writes; 'checkpoint status' names both" }

@@ -351,6 +351,9 @@ public static class ReplicaAgentProtocol
         /// <summary>How often this host has found that the journal lost its view.</summary>
         public long JournalLosses { get; init; }
 
+        /// <summary>The highest share of its MaxSections that a checkpoint uses, leaving out caches and full checkpoints.</summary>
+        public double SectionsFill { get; init; }
+
         internal IReadOnlyList<MirrorReport> Mirrors { get; init; } = [];
 
         public AisStatus Status => AisStatus.Ok;

@@ -66,6 +66,7 @@ public sealed class Session : ReceiveActor
             IsCLibrary = setup is { KnowsOtherHosts: false, Link.RepeatsChanges: false },
             WantsPrimary = setup.Link?.WantsPrimary == true,
             HasRemoteReplicas = setup.IsRemote,
+            Wall = () => AisTime.Now(setup.Node.Clock),
             ClusterProtocol = () => setup.Node.Machine?.Protocol ?? 0,
             RelayAwaitedUntil = () => setup.Relay is { } relay ? setup.Node.StoppedRelays.Until(relay.Id) : long.MinValue,
             RaisedAttributes = incarnation => setup.Node.Machine?.RaisedLimits.Of(incarnation),

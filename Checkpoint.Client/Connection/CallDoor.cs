@@ -42,7 +42,7 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
 
     /// <exception cref="OperationCanceledException">What was sent may have been done.</exception>
     public ValueTask<SessionProtocol.Answer> RunAsync(Call call, CancellationToken cancel) =>
-        CallTelemetry.HasListeners ? CallTelemetry.MeasureAsync(call, Clock, SendAsync, connection.Tell, cancel) : SendAsync(call, cancel);
+        CallTelemetry.HasListeners ? CallTelemetry.MeasureAsync(call, Clock, SendAsync, connection, cancel) : SendAsync(call, cancel);
 
     /// <inheritdoc cref="ClientConnection.TryReadShown"/>
     public byte[]? TryReadShown(ulong handle, SectionId id, long offset, long size, out long expiration)

@@ -139,6 +139,13 @@ internal sealed class ClientConnection
                 : null;
     }
 
+    /// <inheritdoc cref="ConnectionState.NameOf"/>
+    public CheckpointName? NameOf(ulong handle)
+    {
+        lock (_gate)
+            return _state.NameOf(handle);
+    }
+
     public void Cancel(Call call) => Step(_ => _state.Cancel(call));
 
     /// <summary>From now on changes of the handle go to this reader.</summary>

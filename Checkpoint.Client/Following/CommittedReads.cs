@@ -68,6 +68,7 @@ internal sealed class CommittedReads(CallDoor calls, ulong handle, IncarnationId
     {
         while (true)
         {
+            using var polling = CallSpan.Suppress();
             var answer = await calls.TryCallAsync(command, cancel).ConfigureAwait(false);
             if (!answer.Status.IsOutage() && !passes(answer))
                 return answer;

@@ -8,7 +8,7 @@ namespace Checkpoint.Client;
 /// next call makes another. When the checkpoint is unlinked or went with its last host, the name is opened again.
 /// </summary>
 internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName name, CheckpointAttributes? attributes)
-    : ICheckpoint, IFollowable
+    : ICheckpoint, IFollowable, IClientHandle
 {
     private readonly NamedHandle _handle = new(
         client, () => (attributes is null ? client.OpenAsItIsAsync(name) : client.OpenFollowingAsync(name, attributes)).AsTask());
@@ -19,6 +19,8 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
     private CancellationTokenSource _closing = new();
 
     public ICheckpointClient Client => client;
+
+    object IClientHandle.Client => client.Unwrap() ?? client;
 
     public CheckpointName Name => name;
 

@@ -116,6 +116,7 @@ internal sealed class NamedChanges(ICheckpointClient client, NamedHandle handle,
     /// <summary>Waits out an import or an outage. A position of another checkpoint gives the gap.</summary>
     private async Task ResumeAsync(CancellationToken stop)
     {
+        using var polling = CallSpan.Suppress();
         handle.Drop(_opened);
         while (true)
         {

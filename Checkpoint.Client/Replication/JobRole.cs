@@ -56,6 +56,7 @@ internal sealed class JobRole(
 
     private async Task<bool> IsReplacedAsync(SessionCheckpoint handle)
     {
+        using var polling = CallSpan.Suppress();
         var probe = new SessionProtocol.Commit(handle.Id, new ContentOp.Transaction([], []), handle.Term);
         var answer = await client.Calls.RunAsync(client.Calls.Make(probe, ProbeInterval), CancellationToken.None).ConfigureAwait(false);
         return answer.Status is AisStatus.BadOperation or AisStatus.BadHandle;

@@ -123,6 +123,7 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
 
     private async Task<SessionCheckpoint?> OpenAsync(CancellationToken cancel)
     {
+        using var polling = CallSpan.Suppress();
         while (true)
         {
             try

@@ -1,3 +1,4 @@
+using Checkpoint.Client.Connection;
 using Checkpoint.Client.Following;
 
 namespace Checkpoint.Client;
@@ -8,11 +9,13 @@ internal sealed class SectionCopy : IAsyncDisposable
     private readonly Dictionary<SectionId, ReadOnlyMemory<byte>> _sections = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly NamedFollower _follower;
+    private readonly IDisposable _gauge;
     private readonly Task _following;
 
     public SectionCopy(CheckpointClient client, CheckpointName name)
     {
         _follower = new(client, name);
+        _gauge = ClientGauges.FollowerLag.Add(name.ToString(), () => Lag.TotalSeconds);
         _following = Task.Run(() => FollowAsync(client, name));
     }
 
@@ -64,6 +67,7 @@ internal sealed class SectionCopy : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _gauge.Dispose();
         await _stop.CancelAsync().ConfigureAwait(false);
         await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

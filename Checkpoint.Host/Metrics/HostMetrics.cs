@@ -82,6 +82,8 @@ public static class HostMetrics
         OfAlarms("checkpoint_journal_degraded", "1 while a member of etcd is missing, or the journal is slow or cannot be written."),
         OfAgent("checkpoint_journal_losses_total", Counter, "", "Times that this host found the journal without its view.", agent => agent.JournalLosses),
         OfAlarms("checkpoint_second_cluster", "1 while this host does not serve because a seed serves another cluster."),
+        OfAgent("checkpoint_sections_fill_ratio", Gauge, "",
+            "The highest share of its MaxSections that a checkpoint uses, without caches and full ones.", agent => agent.SectionsFill),
         OfAlarms("checkpoint_limit_reached", "1 while a limit of a checkpoint has refused writes in the last minute."),
         OfAlarms("checkpoint_changes_missed", "1 while a C program's own copy of a checkpoint may lack changes."),
         OfAlarms("checkpoint_certificate_expiring", "1 while a certificate of a host of the view is due for renewal, or has expired."),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Diagnostics.Metrics;
 using Checkpoint.Client;
 using Checkpoint.Protocol;
 
@@ -54,17 +55,18 @@ public sealed class ActiveSpec(SharedCluster cluster)
         {
             using var asking = new Activity("cancelled").Start();
             var isTaken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            using var traces = new ActivityListener
+            using var calls = new MeterListener();
+            calls.InstrumentPublished = (instrument, self) =>
             {
-                ShouldListenTo = source => source.Name == "Checkpoint",
-                Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllData,
-                ActivityStopped = call =>
-                {
-                    if (call.TraceId == asking.TraceId && call.GetTagItem("checkpoint.status") is "Exist")
-                        isTaken.TrySetResult();
-                },
+                if (instrument.Name == "checkpoint.client.call.duration")
+                    self.EnableMeasurementEvents(instrument);
             };
-            ActivitySource.AddActivityListener(traces);
+            calls.SetMeasurementEventCallback<double>((_, _, tags, _) =>
+            {
+                if (Activity.Current?.TraceId == asking.TraceId && tags[1].Value is "Exist")
+                    isTaken.TrySetResult();
+            });
+            calls.Start();
             var waiting = cluster.B.Client.RunAsActiveAsync("cancelled", (_, _) => Task.FromResult(false), cancel.Token);
             await isTaken.Task.WaitAsync(TestCluster.Patience);
             await cancel.CancelAsync();

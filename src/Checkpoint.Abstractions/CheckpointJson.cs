@@ -15,18 +15,20 @@ public static class CheckpointJson
     /// <exception cref="CheckpointException">As of <see cref="ICheckpoint.SetAsync"/>.</exception>
     public static ValueTask SetAsync<T>(
         this ICheckpoint checkpoint, SectionId id, T value, JsonTypeInfo<T> type, SectionExpiration expiration = default, CancellationToken cancel = default)
-        where T : notnull => checkpoint.SetAsync(id, JsonSerializer.SerializeToUtf8Bytes(value, type), expiration, cancel: cancel);
+        where T : notnull => CheckpointObjects.SetAsync<T>(checkpoint, id, value, type, expiration, cancel);
 
     /// <summary>The object that <see cref="SetAsync"/> saved.</summary>
     /// <exception cref="CheckpointException">NOT_EXIST.</exception>
     /// <exception cref="JsonException">The section holds something else.</exception>
-    public static async ValueTask<T> ReadAsync<T>(this ICheckpoint checkpoint, SectionId id, JsonTypeInfo<T> type, CancellationToken cancel = default)
-        where T : notnull => Parse(id, await checkpoint.ReadAsync(id, cancel: cancel).ConfigureAwait(false), type);
+    public static ValueTask<T> ReadAsync<T>(
+        this ICheckpoint checkpoint, SectionId id, JsonTypeInfo<T> type, CancellationToken cancel = default)
+        where T : notnull => CheckpointObjects.ReadAsync<T>(checkpoint, id, type, cancel);
 
     /// <summary>As <see cref="ReadAsync"/>, but null when there is no such section, or it is empty as the default section is at first.</summary>
     /// <exception cref="JsonException">The section holds something else.</exception>
-    public static async ValueTask<T?> TryReadAsync<T>(this ICheckpoint checkpoint, SectionId id, JsonTypeInfo<T> type, CancellationToken cancel = default)
-        where T : class => await checkpoint.TryReadAsync(id, cancel: cancel).ConfigureAwait(false) is { IsEmpty: false } json ? Parse(id, json, type) : null;
+    public static ValueTask<T?> TryReadAsync<T>(
+        this ICheckpoint checkpoint, SectionId id, JsonTypeInfo<T> type, CancellationToken cancel = default)
+        where T : class => CheckpointObjects.TryReadAsync<T>(checkpoint, id, type, cancel);
 
     /// <summary>Changes an object, whatever others do to it at the same time, as <see cref="CheckpointUpdate"/> does its bytes.</summary>
     /// <param name="change">
@@ -36,28 +38,33 @@ public static class CheckpointJson
     /// <returns>What was saved.</returns>
     /// <exception cref="CheckpointException">As of <see cref="CheckpointUpdate.UpdateAsync"/>.</exception>
     /// <exception cref="JsonException">The section holds something else.</exception>
-    public static async ValueTask<T> UpdateAsync<T>(
+    public static ValueTask<T> UpdateAsync<T>(
         this ICheckpoint checkpoint, SectionId id, Func<T?, T> change, JsonTypeInfo<T> type, SectionExpiration expiration = default, CancellationToken cancel = default)
-        where T : class
-    {
-        var value = default(T)!;
-        await checkpoint.UpdateAsync(
-            id,
-            json => JsonSerializer.SerializeToUtf8Bytes(value = change(json.IsEmpty ? null : Parse(id, json, type)), type),
-            expiration,
-            cancel).ConfigureAwait(false);
-        return value;
-    }
+        where T : class => CheckpointObjects.UpdateAsync<T>(checkpoint, id, change, type, expiration, cancel);
 
-    private static T Parse<T>(SectionId id, ReadOnlyMemory<byte> json, JsonTypeInfo<T> type)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize(json.Span, type) ?? throw new JsonException("it is null");
-        }
-        catch (JsonException fault)
-        {
-            throw new JsonException($"section {id} holds no {typeof(T).Name}: {fault.Message}", fault);
-        }
-    }
+    /// <inheritdoc cref="CheckpointObjects.TrySetAsync"/>
+    public static ValueTask<bool> TrySetAsync<T>(
+        this ICheckpoint checkpoint,
+        SectionId id,
+        T value,
+        JsonTypeInfo<T> type,
+        SectionPosition? ifPosition,
+        SectionExpiration expiration = default,
+        CancellationToken cancel = default)
+        where T : notnull => CheckpointObjects.TrySetAsync<T>(checkpoint, id, value, type, ifPosition, expiration, cancel);
+
+    /// <inheritdoc cref="CheckpointObjects.Set"/>
+    public static CheckpointTransaction Set<T>(
+        this CheckpointTransaction transaction, SectionId id, T value, JsonTypeInfo<T> type, SectionExpiration expiration = default)
+        where T : notnull => CheckpointObjects.Set<T>(transaction, id, value, type, expiration);
+
+    /// <inheritdoc cref="CheckpointObjects.TryReadSectionAsync"/>
+    public static ValueTask<(T? Value, SectionPosition? Position)> TryReadSectionAsync<T>(
+        this ICheckpoint checkpoint, SectionId id, JsonTypeInfo<T> type, CancellationToken cancel = default)
+        where T : class => CheckpointObjects.TryReadSectionAsync<T>(checkpoint, id, type, cancel);
+
+    /// <inheritdoc cref="CheckpointObjects.FollowAsync"/>
+    public static IAsyncEnumerable<(SectionId Id, T? Value)> FollowAsync<T>(
+        this ICheckpoint checkpoint, JsonTypeInfo<T> type, CancellationToken cancel = default)
+        where T : class => CheckpointObjects.FollowAsync<T>(checkpoint, type, cancel);
 }

@@ -7,10 +7,16 @@ namespace Checkpoint;
 /// </summary>
 public sealed class CheckpointTransaction
 {
-    internal List<(SectionId Id, SectionPosition? Position)> Conditions { get; } = [];
+    internal List<(SectionId Id, SectionPosition? Position)> Conditions { get; private init; } = [];
 
     /// <summary>A change with neither data nor an expiration is a deletion.</summary>
-    internal List<(SectionId Id, ReadOnlyMemory<byte>? Data, SectionExpiration Expiration)> Changes { get; } = [];
+    internal List<(SectionId Id, ReadOnlyMemory<byte>? Data, SectionExpiration Expiration)> Changes { get; private init; } = [];
+
+    /// <summary>The question travels in the transaction, so that it passes every handle that wraps another one.</summary>
+    internal bool WantsPosition { get; private init; }
+
+    /// <summary>The answer, which the client sets when it has committed the transaction.</summary>
+    internal SectionPosition? Position { get; set; }
 
     /// <summary>Requires that the section is still as it was read.</summary>
     /// <param name="position">From <see cref="ICheckpoint.TryReadSectionAsync"/>; null if that found no section.</param>
@@ -36,7 +42,9 @@ public sealed class CheckpointTransaction
     /// <param name="expiration">Null is never.</param>
     public CheckpointTransaction SetExpiration(SectionId id, DateTimeOffset? expiration) => Add(id, null, SectionExpiration.At(expiration));
 
-    private CheckpointTransaction Add(SectionId id, ReadOnlyMemory<byte>? data, SectionExpiration expiration)
+    internal CheckpointTransaction AskingForPosition() => new() { Conditions = Conditions, Changes = Changes, WantsPosition = true };
+
+    internal CheckpointTransaction Add(SectionId id, ReadOnlyMemory<byte>? data, SectionExpiration expiration)
     {
         Changes.Add((id, data, expiration));
         return this;

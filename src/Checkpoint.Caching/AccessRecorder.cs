@@ -70,6 +70,7 @@ internal sealed class AccessRecorder(SharedCheckpoint shared, CheckpointCacheOpt
 
     private void Run()
     {
+        using var polling = CallSpan.Suppress();
         while (WaitForWork())
         {
             CheckRoomIfDue();

@@ -10,7 +10,7 @@ namespace Checkpoint.Caching;
 /// </summary>
 internal static class CacheKey
 {
-    public const int SectionMaxBytes = 64;
+    public const int SectionMaxBytes = CacheFormat.IdMaxBytes;
 
     /// <summary>Strict: two keys that differ only in half characters would be one otherwise.</summary>
     private static readonly UTF8Encoding Encoding = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Checkpoint.Protocol;
 using Microsoft.Extensions.Caching.Distributed;
 
 namespace Checkpoint.Caching;
@@ -27,10 +28,10 @@ internal readonly record struct EntryHead(long Set, long Absolute, long Window)
     /// </summary>
     private const int MovesPerWindow = 10;
 
-    private const int FormatAt = 24;
+    private const int FormatAt = CacheFormat.MarkAt;
 
     /// <summary><see cref="Format"/> as it stands in a section.</summary>
-    private static readonly byte[] FormatBytes = [.. "ckE1"u8];
+    private static readonly byte[] FormatBytes = [.. CacheFormat.Mark];
 
     /// <summary>A write that leaves every entry as it is, but for its section's last update.</summary>
     public static WriteElement TouchOf(SectionId id) => new(id, FormatAt, FormatBytes);

@@ -14,18 +14,20 @@ public static class CheckpointMemoryPack
     /// <exception cref="CheckpointException">As of <see cref="ICheckpoint.SetAsync"/>.</exception>
     public static ValueTask SetAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
         this ICheckpoint checkpoint, SectionId id, T value, SectionExpiration expiration = default, CancellationToken cancel = default)
-        where T : class, IMemoryPackable<T> => checkpoint.SetAsync(id, MemoryPackSerializer.Serialize(value), expiration, cancel: cancel);
+        where T : class, IMemoryPackable<T> => checkpoint.SetAsync(id, value, Codec<T>(), expiration, cancel);
 
     /// <summary>The object that <see cref="SetAsync"/> saved.</summary>
     /// <exception cref="CheckpointException">NOT_EXIST.</exception>
     /// <exception cref="MemoryPackSerializationException">The section holds something else.</exception>
-    public static async ValueTask<T> ReadAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(this ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
-        where T : class, IMemoryPackable<T> => Parse<T>(id, await checkpoint.ReadAsync(id, cancel: cancel).ConfigureAwait(false));
+    public static ValueTask<T> ReadAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
+        this ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
+        where T : class, IMemoryPackable<T> => checkpoint.ReadAsync(id, Codec<T>(), cancel);
 
     /// <summary>As <see cref="ReadAsync"/>, but null when there is no such section, or it is empty as the default section is at first.</summary>
     /// <exception cref="MemoryPackSerializationException">The section holds something else.</exception>
-    public static async ValueTask<T?> TryReadAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(this ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
-        where T : class, IMemoryPackable<T> => await checkpoint.TryReadAsync(id, cancel: cancel).ConfigureAwait(false) is { IsEmpty: false } bytes ? Parse<T>(id, bytes) : null;
+    public static ValueTask<T?> TryReadAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
+        this ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
+        where T : class, IMemoryPackable<T> => checkpoint.TryReadAsync(id, Codec<T>(), cancel);
 
     /// <summary>Changes an object, whatever others do to it at the same time, as <see cref="CheckpointUpdate"/> does its bytes.</summary>
     /// <param name="change">
@@ -35,29 +37,56 @@ public static class CheckpointMemoryPack
     /// <returns>What was saved.</returns>
     /// <exception cref="CheckpointException">As of <see cref="CheckpointUpdate.UpdateAsync"/>.</exception>
     /// <exception cref="MemoryPackSerializationException">The section holds something else.</exception>
-    public static async ValueTask<T> UpdateAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
+    public static ValueTask<T> UpdateAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
         this ICheckpoint checkpoint, SectionId id, Func<T?, T> change, SectionExpiration expiration = default, CancellationToken cancel = default)
-        where T : class, IMemoryPackable<T>
+        where T : class, IMemoryPackable<T> => checkpoint.UpdateAsync(id, change, Codec<T>(), expiration, cancel);
+
+    /// <inheritdoc cref="CheckpointObjects.TrySetAsync"/>
+    public static ValueTask<bool> TrySetAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
+        this ICheckpoint checkpoint,
+        SectionId id,
+        T value,
+        SectionPosition? ifPosition,
+        SectionExpiration expiration = default,
+        CancellationToken cancel = default)
+        where T : class, IMemoryPackable<T> => checkpoint.TrySetAsync(id, value, Codec<T>(), ifPosition, expiration, cancel);
+
+    /// <inheritdoc cref="CheckpointObjects.Set"/>
+    public static CheckpointTransaction Set<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
+        this CheckpointTransaction transaction, SectionId id, T value, SectionExpiration expiration = default)
+        where T : class, IMemoryPackable<T> => transaction.Set(id, value, Codec<T>(), expiration);
+
+    /// <inheritdoc cref="CheckpointObjects.TryReadSectionAsync"/>
+    public static ValueTask<(T? Value, SectionPosition? Position)>
+        TryReadSectionAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
+            this ICheckpoint checkpoint, SectionId id, CancellationToken cancel = default)
+        where T : class, IMemoryPackable<T> => checkpoint.TryReadSectionAsync(id, Codec<T>(), cancel);
+
+    /// <inheritdoc cref="CheckpointObjects.FollowAsync"/>
+    public static IAsyncEnumerable<(SectionId Id, T? Value)>
+        FollowAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(
+            this ICheckpoint checkpoint, CancellationToken cancel = default)
+        where T : class, IMemoryPackable<T> => checkpoint.FollowAsync(Codec<T>(), cancel);
+
+    /// <summary>The codec that stores objects as MemoryPack's bytes, for the calls that take one.</summary>
+    public static SectionCodec<T> Codec<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>()
+        where T : class, IMemoryPackable<T> => Of<T>.Codec;
+
+    private static MemoryPackSerializationException FaultOf(string message, Exception? cause)
     {
-        var value = default(T)!;
-        await checkpoint.UpdateAsync(
-            id,
-            bytes => MemoryPackSerializer.Serialize(value = change(bytes.IsEmpty ? null : Parse<T>(id, bytes))),
-            expiration,
-            cancel).ConfigureAwait(false);
-        return value;
+        const string Advice =
+            " If another version of the type has written it, see 'Changing a type' in the README of Checkpoint.MemoryPack.";
+        return cause is null ? new(message) : new(message + Advice, cause);
     }
 
-    private static T Parse<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>(SectionId id, ReadOnlyMemory<byte> bytes)
+    private static class Of<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>
         where T : class, IMemoryPackable<T>
     {
-        try
-        {
-            return MemoryPackSerializer.Deserialize<T>(bytes.Span) ?? throw new MemoryPackSerializationException("it is null");
-        }
-        catch (MemoryPackSerializationException fault)
-        {
-            throw new MemoryPackSerializationException($"section {id} holds no {typeof(T).Name}: {fault.Message}", fault);
-        }
+        public static readonly SectionCodec<T> Codec =
+            new(value => MemoryPackSerializer.Serialize(value), bytes => MemoryPackSerializer.Deserialize<T>(bytes.Span)!)
+            {
+                IsNeverEmpty = true,
+                Fault = FaultOf,
+            };
     }
 }

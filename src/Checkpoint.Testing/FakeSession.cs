@@ -36,6 +36,7 @@ internal sealed class FakeSession : ISessionLink, IAsker
         _state = new SessionState(Id, FakeHost.Self, ProfileRules.For(Profile.Strict, AisVersion.B22)!, Limits, _room)
         {
             RaisedAttributes = host.RaisedLimits.Of,
+            Wall = () => host.Wall,
         };
     }
 

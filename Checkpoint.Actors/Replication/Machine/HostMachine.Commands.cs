@@ -28,6 +28,7 @@ public sealed partial class HostMachine
                     Store = StoreFigures,
                     Hosts = Hosts,
                     HasArrivedPeer = _keeper.Current?.Hosts.Any(host => _heartbeats.Known(host)?.HasEverArrived == true) == true,
+                    SectionsFill = _nearLimits.Ratio,
                     JournalLosses = _repair.Losses,
                     Mirrors = MirrorReports(),
                 });

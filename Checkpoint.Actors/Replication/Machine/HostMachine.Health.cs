@@ -13,6 +13,7 @@ public sealed partial class HostMachine
     private readonly Probation _probation;
     private readonly ProbationPeers _probationPeers;
     private readonly LimitRefusals _limitRefusals;
+    private readonly NearLimits _nearLimits;
     private readonly MissedChangesAlarms _missedChanges;
     private readonly CredentialAlarms _credentials;
     private readonly AlarmLog _alarmLog;

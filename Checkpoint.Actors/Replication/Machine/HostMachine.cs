@@ -94,6 +94,7 @@ public sealed partial class HostMachine
         _quota = new Quota(_context, _keeper, _heartbeats, _replicas, _updates);
         _requests = new Requests(_context);
         _limitRefusals = new LimitRefusals(_context, _keeper, _replicas);
+        _nearLimits = new NearLimits(_context, _replicas);
         _missedChanges = new MissedChangesAlarms(_context, _replicas);
         _moved = new MovedCheckpoints(_replicas);
         _deletions = new RecordedDeletions(_replicas);
@@ -139,6 +140,7 @@ public sealed partial class HostMachine
             _gossip.Alarm, _quota.FullAlarm(), SkewWatch.AlarmOf(_keeper.Current?.Hosts ?? [], _heartbeats),
         }.OfType<Alarm>(),
         .. HealthAlarms,
+        .. _nearLimits.Alarms,
     ];
 
     internal ReplicaAgentProtocol.AgentStatus Status(ulong number = 0, bool listsAll = true)

@@ -11,6 +11,8 @@ public sealed partial class SessionState
 {
     private void Begin(Request request, SessionNow now, List<SessionEffect> effects)
     {
+        if (request.Command is Commit commit && RelativeExpirations.AreIn(commit.Op))
+            request = request with { Command = commit with { Op = RelativeExpirations.Resolve(commit.Op, Wall()) } };
         var command = request.Command;
         var call = CallOrigin.Of(command, now.Monotonic);
         if (_isLeaving)

@@ -73,6 +73,9 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             ? open.Incarnation
             : null;
 
+    /// <summary>The checkpoint of an open handle, or null.</summary>
+    public CheckpointName? NameOf(ulong handle) => _handles.Find(handle)?.Name;
+
     /// <summary>The host of the present session, or null.</summary>
     public HostId? Host => _phase is Phase.Connected or Phase.Leaving ? _welcome?.Host : null;
 

@@ -1,6 +1,8 @@
 namespace Checkpoint;
 
-/// <summary>What becomes of a section's expiration time when its content is set. A time converts to it, and so does null, which is never.</summary>
+/// <summary>
+/// What becomes of a section's expiration time when its content is set. A time and a duration convert to it; so does null, which is never.
+/// </summary>
 public readonly record struct SectionExpiration
 {
     private readonly bool _isChanged;
@@ -13,11 +15,28 @@ public readonly record struct SectionExpiration
     /// <summary>The section never expires.</summary>
     public static SectionExpiration Never { get; } = new(null);
 
-    /// <summary>Neither <see cref="Never"/> nor a time.</summary>
+    /// <summary>Neither <see cref="Never"/>, nor a time or a duration.</summary>
     public bool IsKept => !_isChanged;
 
-    /// <summary>When the service deletes the section; null for <see cref="Never"/> and <see cref="Kept"/>.</summary>
+    /// <summary>When the service deletes the section; null for <see cref="Never"/>, <see cref="Kept"/> and a duration.</summary>
     public DateTimeOffset? Time { get; }
+
+    /// <summary>What was given to <see cref="After"/>; null for every other expiration.</summary>
+    public TimeSpan? Duration { get; private init; }
+
+    /// <summary>
+    /// The service deletes the section so long after a host has received the write. Only the hosts' clocks count, not the program's.
+    /// A write with it gets NOT_SUPPORTED until <c>checkpoint upgrade</c> has ended the protocol of 0.9.
+    /// </summary>
+    /// <param name="duration"><see cref="Timeout.InfiniteTimeSpan"/> is <see cref="Never"/>; so is all above 146 years.</param>
+    /// <exception cref="ArgumentOutOfRangeException">It is negative.</exception>
+    public static SectionExpiration After(TimeSpan duration)
+    {
+        if (duration == Timeout.InfiniteTimeSpan)
+            return Never;
+        ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);
+        return Never with { Duration = duration };
+    }
 
     /// <summary>The service deletes the section at that time, by the clock of a host.</summary>
     /// <param name="time">Null is <see cref="Never"/>, as in <see cref="SectionContent.Expiration"/>; so is all from the year 2263 on.</param>
@@ -25,4 +44,7 @@ public readonly record struct SectionExpiration
 
     /// <summary><see cref="At"/>.</summary>
     public static implicit operator SectionExpiration(DateTimeOffset? time) => At(time);
+
+    /// <summary><see cref="After"/>.</summary>
+    public static implicit operator SectionExpiration(TimeSpan duration) => After(duration);
 }

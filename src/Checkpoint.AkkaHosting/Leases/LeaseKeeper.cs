@@ -170,6 +170,7 @@ internal sealed class LeaseKeeper
 
     private void RunRound()
     {
+        using var polling = CallSpan.Suppress();
         var pause = RetryPause;
         try
         {

@@ -51,6 +51,9 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>A Redis database is close to a limit on its memory or on a key. The host serves.</summary>
     public const string DatabaseFull = "database-nearly-full";
 
+    /// <summary>A checkpoint will soon reach its MaxSections. The host serves.</summary>
+    internal const string LimitNear = "limit-near";
+
     /// <summary>A limit of a checkpoint has lately refused writes. The host serves.</summary>
     public const string LimitReached = "limit-reached";
 

@@ -54,6 +54,7 @@ internal sealed record AlarmKind(string Name, AlarmEffects Effects, string? Metr
         Row(Probation, None, "host_slow", "HostSlow", Whole),
         Row(MemoryFull, None, "memory_used_bytes", "Memory", Whole),
         Row(DatabaseFull, None, "redis_database_fill_ratio", "RedisDatabaseFull", Only("a Redis database is nearly full")),
+        Row(LimitNear, None, "sections_fill_ratio", "LimitNear", Only("a checkpoint has nearly all the sections that it may have")),
         Row(LimitReached, None, "limit_reached", "LimitReached", Only("a limit of a checkpoint refuses writes")),
         Row(ChangesMissed, None, "changes_missed", "ChangesMissed", Only("a program has missed changes of a checkpoint that it tracks")),
         Row(CertificateExpiring, None, "certificate_expiring", "CertificateExpires", Whole),

@@ -302,6 +302,21 @@ tests:
           - { labels: '{alertname="CheckpointRelayNotReady"}', value: 1 }
           - { labels: '{alertname="CheckpointRelayCertificateRefused"}', value: 1 }
 
+  - name: A checkpoint comes near its MaxSections, on every host
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "3x40" }
+      - { series: 'checkpoint_sections_fill_ratio{job="checkpoint", instance="a"}', values: "0.79x11 0.8x12 0.08x14" }
+      - { series: 'checkpoint_sections_fill_ratio{job="checkpoint", instance="b"}', values: "0.79x11 0.8x12 0.08x14" }
+    promql_expr_test:
+      - { expr: "ALERTS", eval_time: 2m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="CheckpointLimitNear"}', value: 1 }
+      - { expr: "ALERTS", eval_time: 8m, exp_samples: [] }
+
   - name: A limit of a checkpoint refuses writes
     interval: 15s
     input_series:
