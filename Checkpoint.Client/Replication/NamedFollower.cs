@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Checkpoint.Client.Connection;
 using Checkpoint.Client.Following;
 
 namespace Checkpoint.Client;
@@ -49,6 +50,7 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
     /// <summary>The sections that differ from what the reader has. It ends when it is cancelled, or when the client is closed.</summary>
     public async IAsyncEnumerable<List<FollowedSection>> RunAsync([EnumeratorCancellation] CancellationToken cancel)
     {
+        using var gauge = ClientGauges.FollowerLag.Add(name.ToString(), () => Lag.TotalSeconds);
         while (true)
         {
             var (attempt, held) = BeginOpen();

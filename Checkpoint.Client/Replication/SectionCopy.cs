@@ -1,4 +1,3 @@
-using Checkpoint.Client.Connection;
 using Checkpoint.Client.Following;
 
 namespace Checkpoint.Client;
@@ -9,13 +8,11 @@ internal sealed class SectionCopy : IAsyncDisposable
     private readonly Dictionary<SectionId, ReadOnlyMemory<byte>> _sections = [];
     private readonly CancellationTokenSource _stop = new();
     private readonly NamedFollower _follower;
-    private readonly IDisposable _gauge;
     private readonly Task _following;
 
     public SectionCopy(CheckpointClient client, CheckpointName name)
     {
         _follower = new(client, name);
-        _gauge = ClientGauges.FollowerLag.Add(name.ToString(), () => Lag.TotalSeconds);
         _following = Task.Run(() => FollowAsync(client, name));
     }
 
@@ -67,7 +64,6 @@ internal sealed class SectionCopy : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _gauge.Dispose();
         await _stop.CancelAsync().ConfigureAwait(false);
         await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
