@@ -32,7 +32,6 @@ public sealed class TestClusterSpecs
         Assert.Contains("HealAsync", refused.Message, StringComparison.Ordinal);
         await cluster.HealAsync();
         await first.RestartAsync();
-        await others[0].KillAsync();
         await others[0].RestartAsync();
         await others[1].RestartAsync();
 

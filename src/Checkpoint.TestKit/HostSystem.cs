@@ -137,12 +137,9 @@ internal sealed class HostSystem
         .WithFallback(ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = {{(_settings.Log is null ? "ERROR" : "INFO")}}
-              coordinated-shutdown {
-                # A killed host must not say goodbye.
-                run-by-actor-system-terminate = off
-                run-by-clr-shutdown-hook = off
-                exit-clr = off
-              }
+              log-dead-letters = off
+              # A killed host must not say goodbye.
+              coordinated-shutdown.run-by-actor-system-terminate = off
               remote.checkpoint-tcp {
                 hostname = "{{TestHost.Hostname}}"
                 secret-file = {{HoconText.Quoted(cluster.SecretPath)}}
@@ -160,7 +157,7 @@ internal sealed class HostSystem
         .WithFallback(HostText.Loggers)
         .WithFallback(EmbeddedHost.Threads)
         .WithFallback(cluster.Journal.Config)
-        .WithFallback(CheckpointReference.Cluster())
+        .WithFallback(HoconFiles.HostDefaults())
         .WithFallback(CheckpointReference.Actors())
         .WithFallback(CheckpointReference.Defaults())
         .WithFallback(HostConfiguration.ExtensionDefaults());

@@ -16,6 +16,8 @@ internal sealed class ServingViews
         system.EventStream.Subscribe(listener, typeof(ReplicaAgentProtocol.ViewServing));
     }
 
+    public long Number => _newest.View.ViewNumber;
+
     public IReadOnlyList<HostId> Hosts => _newest.View.Hosts;
 
     /// <returns>The number of the newest view, as soon as that has exactly these hosts.</returns>

@@ -48,6 +48,9 @@ public sealed class TestHost
 
     internal HostId Id => Node.Services.Self;
 
+    private bool IsEvicted =>
+        Cluster.Hosts.Select(other => other.Current.Views).Any(views => views.Number > _current.Views.Number && !views.Hosts.Contains(Id));
+
     /// <summary>Ends the host as a crash does. Its ports close, so the other hosts notice it at once.</summary>
     public Task KillAsync() => _current.KillAsync();
 
@@ -59,7 +62,9 @@ public sealed class TestHost
     /// <exception cref="TimeoutException">It is not ready within a minute.</exception>
     public async Task RestartAsync()
     {
-        await StopAsync().ConfigureAwait(false);
+        // An evicted host has nothing to hand over, and its leave would wait for hosts that no longer answer it.
+        if (!IsEvicted)
+            await StopAsync().ConfigureAwait(false);
         using var late = new CancellationTokenSource(TestCluster.Patience);
         try
         {
