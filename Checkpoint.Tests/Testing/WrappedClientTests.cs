@@ -41,6 +41,20 @@ public sealed class WrappedClientTests : IAsyncLifetime
         Assert.Equal(_clock.GetUtcNow(), OwnerRaise.ClockOf(client).GetUtcNow());
     }
 
+    [Theory(DisplayName = "Replicated state and copies work through a wrapper")]
+    [MemberData(nameof(Wrappers))]
+    public async Task Replicated_state(string wrapper)
+    {
+        var client = Wrap(wrapper);
+        var codec = new SectionCodec<byte[]>(value => value, bytes => bytes.ToArray());
+
+        await client.RunReplicatedAsync("calls", codec, (state, _) => state.SetAsync("alice", [7])).WaitAsync(AkkaNode.Patience);
+        await using var copy = await client.OpenCopyAsync("calls", codec);
+        await copy.CatchUpAsync().WaitAsync(AkkaNode.Patience);
+
+        Assert.Equal([7], copy.Get("alice")!);
+    }
+
     [Theory(DisplayName = "Akka's lease works through a wrapper")]
     [MemberData(nameof(Wrappers))]
     public async Task Akka_lease(string wrapper)
