@@ -232,7 +232,7 @@ public sealed class CheckpointClientTests : IAsyncLifetime
             {
                 (null, AisTime.End), (new DateTimeOffset(2300, 1, 1, 0, 0, 0, TimeSpan.Zero), AisTime.End),
                 (new DateTimeOffset(9000, 1, 1, 0, 0, 0, TimeSpan.Zero), AisTime.End), (DateTimeOffset.MaxValue, AisTime.End),
-                (DateTimeOffset.MinValue, long.MinValue), (DateTimeOffset.UnixEpoch, 0),
+                (DateTimeOffset.MinValue, RelativeExpirations.LowestTime), (DateTimeOffset.UnixEpoch, 0),
             })
         {
             await handle.CreateSectionAsync(new SectionId("s"), default, time);
