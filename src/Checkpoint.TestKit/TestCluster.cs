@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Client;
+using Checkpoint.Hosting;
 using Checkpoint.Transport.Secrets;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,7 @@ public sealed class TestCluster : IAsyncDisposable
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("ckpt");
     private readonly List<TestHost> _hosts = [];
+    private readonly List<ReservedPort> _ports = [];
     private readonly HashSet<(TestHost At, TestHost From)> _cuts = [];
     private readonly SemaphoreSlim _joining = new(1);
     private int _isDisposed;
@@ -124,7 +126,7 @@ public sealed class TestCluster : IAsyncDisposable
 
         // Together: a system that waits for another's goodbye would wait for ever otherwise.
         await Task.WhenAll(_hosts.Select(host => host.KillAsync())).ConfigureAwait(false);
-        _hosts.ForEach(host => host.FreePort());
+        _ports.ForEach(port => port.Dispose());
         _joining.Dispose();
         Journal.Dispose();
         _directory.Delete(recursive: true);
@@ -168,7 +170,8 @@ public sealed class TestCluster : IAsyncDisposable
     internal async Task<TestHost> AddAsync()
     {
         var seed = _hosts.Find(other => other.IsRunning);
-        var host = new TestHost(this, ((char)('A' + _hosts.Count)).ToString());
+        _ports.Add(new ReservedPort(TestHost.Hostname));
+        var host = new TestHost(this, ((char)('A' + _hosts.Count)).ToString(), _ports[^1].Number);
         _hosts.Add(host);
         await host.Current.JoinAsync((seed ?? host).Address).ConfigureAwait(false);
         return host;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Checkpoint.Actors.Node;
 using Checkpoint.Client;
-using Checkpoint.Hosting;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Testing;
@@ -11,12 +10,11 @@ public sealed class TestHost
 {
     internal const string Hostname = "127.0.0.1";
 
-    private readonly ReservedPort _port = new(Hostname);
     private volatile HostSystem _current;
 
-    internal TestHost(TestCluster cluster, string name)
+    internal TestHost(TestCluster cluster, string name, int port)
     {
-        (Cluster, Name) = (cluster, name);
+        (Cluster, Name, Port) = (cluster, name, port);
         _current = new HostSystem(this, cluster);
     }
 
@@ -34,7 +32,7 @@ public sealed class TestHost
 
     internal TestCluster Cluster { get; }
 
-    internal int Port => _port.Number;
+    internal int Port { get; }
 
     internal string SocketPath => Cluster.PathOf($"{Name}.sock");
 
@@ -85,6 +83,4 @@ public sealed class TestHost
 
     /// <summary>Its name and its address.</summary>
     public override string ToString() => $"{Name} ({Hostname}:{Address.Port})";
-
-    internal void FreePort() => _port.Dispose();
 }
