@@ -81,6 +81,15 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         Assert.Equal(Repository.Read("samples/Hello/Program.cs"), Program("Checkpoint.Client/README.md"));
     }
 
+    [Fact(DisplayName = "The README's active and standby is the actor of samples/Charging")]
+    public void Pair_is_the_sample()
+    {
+        var shown = Block().Match(Repository.Read("README.md").Split("\n### An active and a hot standby\n")[1]).Groups["code"].Value;
+
+        Assert.StartsWith("internal sealed class Charger", shown, StringComparison.Ordinal);
+        Assert.EndsWith(shown, Repository.Read("samples/Charging/Charger.cs"), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "The README's lines of C are those of samples/c/hello.c")]
     public void Lines_of_C()
     {

@@ -16,10 +16,10 @@ public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
     /// </summary>
     private const string LateDetection = "--set checkpoint.replication.detection=20s --set checkpoint.replication.lease=20s";
 
-    /// <summary>It needs ASP.NET Core, so it is not built into the folder of the tests.</summary>
-    private const string Deployment = "Checkpoint.Deployment";
-
     protected const string Positive = "[1-9][0-9]*";
+
+    /// <summary>They need ASP.NET Core, so they are not built into the folder of the tests.</summary>
+    private static readonly string[] WebProjects = ["tools/Checkpoint.Deployment", "samples/Charging"];
 
     protected string Folder { get; } = Directory.CreateTempSubdirectory("tr-").FullName;
 
@@ -40,7 +40,8 @@ public abstract class ShortTrials(ITestOutputHelper output) : IDisposable
         foreach (var program in (string[])["checkpoint", "Checkpoint.Trials", "Checkpoint.Simulation"])
             File.CreateSymbolicLink(Path.Combine(Folder, program), Path.Combine(AppContext.BaseDirectory, program));
         var build = Path.GetRelativePath(Repository.PathOf("Checkpoint.Tests"), AppContext.BaseDirectory);
-        File.CreateSymbolicLink(Path.Combine(Folder, Deployment), Repository.PathOf($"tools/{Deployment}/{build}/{Deployment}"));
+        foreach (var (project, name) in WebProjects.Select(project => (project, Path.GetFileName(project))))
+            File.CreateSymbolicLink(Path.Combine(Folder, name), Repository.PathOf($"{project}/{build}/{name}"));
         var host = Path.Combine(Folder, "checkpointd");
         await File.WriteAllTextAsync(host, $"#!/bin/sh\nexec dotnet exec '{HostUnderTest.Assembly()}' \"$@\" {hostOptions}\n");
         File.SetUnixFileMode(host, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

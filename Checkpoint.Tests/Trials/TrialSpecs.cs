@@ -133,6 +133,11 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
             "run.sh applications --rows bullmq,cache,save,refresh,snapshots,standby --entries 100 --sections 100 --warm 0 --rounds 1",
             "standby, this build: seconds to read");
 
+    [NeedsFact("etcd", DisplayName = "run.sh times our followers beside etcd's watch, and finds each copy right")]
+    [Trait("Category", "Release")]
+    public Task Follower() => RunAsync(
+        "run.sh follower --sections 1000 --seconds 1 --rounds 1 --warm 0", "Every copy was right(?s:.*)FollowAsync: .* times the changes");
+
     [Fact(DisplayName = "run.sh times commands on a small and a large collection")]
     [Trait("Category", "Release")]
     public Task Collections() => RunAsync("run.sh collections --elements 2000 --rounds 1", $@"\| LPUSH \| yes \| {Positive} \| {Positive} ");
@@ -262,6 +267,13 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
         $"the standby's copy(?s:.*)0 of {Positive} changes of deployed actors"
         + $"(?s:.*)never restarted(?s:.*)kill 1(?s:.*)lack 0 of {Positive} (?s:.*)nothing is lost",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
+
+    [Fact(DisplayName = "run.sh pair finds each total of the sample Charging right, and no timer lost, in each kind of takeover")]
+    [Trait("Category", "Release")]
+    public Task Pair() => RunAsync(
+        "run.sh pair --sections 2000 --takeovers 12 --rate 200",
+        $"ok: 12 takeovers, {Positive} requests, {Positive} repeated, {Positive} timers fired by a successor, 0 faults",
+        EarlyDetection);
 
     [Fact(DisplayName = "run.sh times the failover after a pause")]
     public Task Pause() => RunAsync(

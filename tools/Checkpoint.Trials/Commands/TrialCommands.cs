@@ -18,7 +18,7 @@ public static class TrialCommands
     public static IEnumerable<TrialCommand> All =>
     [
         .. FaultCommands.All, .. FailoverCommands.All, .. UpgradeCommands.All, .. RedisCommands.All, .. AkkaCommands.All,
-        .. CarrierCommands.All, .. FigureCommands.All,
+        .. StandbyCommands.All, .. CarrierCommands.All, .. FigureCommands.All,
     ];
 
     /// <returns>The lines of shell that set the trial up and start it. There are none if the user has asked for help.</returns>

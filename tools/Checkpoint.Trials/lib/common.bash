@@ -66,7 +66,7 @@ read_options() {
   RANDOM=$seed
 }
 
-# NAME...: checkpointd, checkpoint, Checkpoint.Trials or Checkpoint.Simulation, as $programs/NAME.
+# NAME...: checkpointd, checkpoint, or a project of tools/ or samples/, as $programs/NAME.
 build_programs() {
   local name project
   [ -z "${CHECKPOINT_TRIAL_PROGRAMS-}" ] || return 0
@@ -77,8 +77,9 @@ build_programs() {
       ln -sfr checkpoint "$programs/$name"
     else
       [ "$name" = checkpointd ] && project=Checkpoint.Host || project=tools/$name
+      [ -d "$project" ] || project=samples/$name
       dotnet build "$project" -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary"
-      ln -sfr "$build/bin/${project#tools/}/release/$name" "$programs/$name"
+      ln -sfr "$build/bin/${project##*/}/release/$name" "$programs/$name"
     fi
   done
 }
