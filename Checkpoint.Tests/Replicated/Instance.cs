@@ -13,6 +13,8 @@ internal sealed class Instance : IAsyncDisposable
     public Instance(ICheckpointClient client, CheckpointAttributes? attributes = null) =>
         _running = client.RunReplicatedAsync("counts", Counts.Codec, LeadAsync, attributes, _stop.Token);
 
+    public bool HasStopped => _running.IsCompleted;
+
     public async Task<(LeaderState<Count> State, Task Ended)> NextTermAsync()
     {
         var next = _terms.Reader.ReadAsync().AsTask();

@@ -33,4 +33,23 @@ public sealed class OutageSpecs
         await copy.CatchUpAsync().WaitAsync(Patience);
         Assert.Equal((20_004, 20_004), (second.Sum(section => section.Value.Value), copy.Sum(section => section.Value.Value)));
     }
+
+    [Fact(DisplayName = "A leader and a copy stop without waiting for their dead host")]
+    public async Task Stop()
+    {
+        await using var cluster = HostCluster.Of(1);
+        var host = await cluster.RunAsync(0);
+        var options = new CheckpointClientOptions { SocketPath = cluster.SocketPath(0), CallTimeout = TimeSpan.FromMinutes(10) };
+        await using var client = await CheckpointClient.ConnectAsync(options);
+        var active = new Instance(client);
+        var (_, ended) = await active.NextTermAsync();
+        var copy = await client.OpenCopyAsync("counts", Codec);
+
+        host.Kill();
+        await ended.WaitAsync(Patience);
+
+        await copy.DisposeAsync().AsTask().WaitAsync(Patience);
+        await active.DisposeAsync();
+        Assert.True(active.HasStopped);
+    }
 }

@@ -30,6 +30,9 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
             or SessionProtocol.CompareReplicas or SessionProtocol.GetMembers or SessionProtocol.ReadStale or SessionProtocol.GetNodeHosts
             or SessionProtocol.Scan or SessionProtocol.ScanLocal or SessionProtocol.CatchUp;
 
+    /// <summary>The end of a session has the same effect, so the call need not wait for the next one.</summary>
+    public bool OnlyReleases => Command is SessionProtocol.Close or SessionProtocol.Track { On: false };
+
     public long Deadline { get; } = deadline;
 
     /// <summary>The status that its caller reckons with beside Ok: for metrics and traces it is no error.</summary>

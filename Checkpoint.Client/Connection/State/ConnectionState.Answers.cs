@@ -136,11 +136,14 @@ internal sealed partial class ConnectionState
         effects.Add(new ConnectionEffect.Send(new SessionProtocol.Request(_lastRequest, ConnectionTimes.OwnRequestTimeout, release)));
     }
 
-    private void CloseDetached(OpenHandle handle, Call call, List<ConnectionEffect> effects)
+    private SessionProtocol.Answer ReleaseDetached(OpenHandle handle, Call call, List<ConnectionEffect> effects)
     {
         // No session of ours holds it: the last one closes all its opens as it ends. An attempt to attach that is on its way is given back.
-        Forget(handle, AisStatus.BadHandle, "the handle was closed", effects);
-        call.Answer(new SessionProtocol.Answer(0, AisStatus.Ok));
+        if (call.Command is SessionProtocol.Close)
+            Forget(handle, AisStatus.BadHandle, "the handle was closed", effects);
+        else
+            StopTracking(handle.Id);
+        return new(0, AisStatus.Ok);
     }
 
     private void Forget(OpenHandle handle, AisStatus status, string reason, List<ConnectionEffect> effects)

@@ -37,6 +37,8 @@ internal sealed partial class ConnectionState
                 _ready.Enqueue(call);
             else if (_handles.Find(call.Handle) is not { } handle)
                 End(call, Refusal(AisStatus.BadHandle, "the handle was closed"));
+            else if (call.OnlyReleases && handle.Waiting.Count == 0)
+                End(call, ReleaseDetached(handle, call, effects));
             else if (!call.ChangesNothing && call.RequestId != 0 && call.RequestId < handle.LastExecuted)
                 End(call, Refusal(AisStatus.TryAgain, $"{why}, and a later call on the same handle was done already"));
             else

@@ -102,8 +102,8 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
             Enqueue(_ready, call, now, effects);
         else if (_handles.Find(call.Handle) is not { } handle)
             call.Answer(Refusal(AisStatus.BadHandle, "the handle is closed, or its checkpoint no longer exists"));
-        else if (handle.Phase == HandlePhase.Detached && call.Command is SessionProtocol.Close)
-            CloseDetached(handle, call, effects);
+        else if (handle.Phase == HandlePhase.Detached && call.OnlyReleases)
+            call.Answer(ReleaseDetached(handle, call, effects));
         else if (handle.Phase == HandlePhase.Attached)
             Enqueue(_ready, call, now, effects);
         else
