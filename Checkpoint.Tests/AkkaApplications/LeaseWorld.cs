@@ -2,7 +2,6 @@ using Akka.Coordination;
 using Checkpoint.Client;
 using Checkpoint.Testing;
 using Checkpoint.Tests.Caching;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Checkpoint.Tests.AkkaApplications;
 
@@ -14,7 +13,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    private readonly FakeTimeProvider _time = new();
+    private readonly SteppedClock _time = new();
     private readonly List<Lease> _leases = [];
     private FakeCheckpointService _service;
     private long _restoredAfter = long.MaxValue;
@@ -87,6 +86,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
             _times = new TimeoutSettings(TimeSpan.FromSeconds(2), timeout, TimeSpan.FromSeconds(5));
             Clock = new FaultyClock(world._time);
             _keeper = new LeaseKeeper(new LeaseSetup(ConnectAsync, _times, Clock, Warnings.Add) { RunBlocking = RunInline });
+            world._time.Advance(TimeSpan.Zero);
         }
 
         public FaultyClock Clock { get; }
@@ -191,7 +191,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
         public override DateTimeOffset GetUtcNow() => time.GetUtcNow() + Offset;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            new LockedTimer(time.CreateTimer(_ => Fire(() => callback(state)), null, dueTime, period));
+            time.CreateTimer(_ => Fire(() => callback(state)), null, dueTime, period);
 
         public void Pause() => IsPaused = true;
 
@@ -208,33 +208,6 @@ internal sealed class LeaseWorld : IAsyncDisposable
                 _due.Enqueue(callback);
             else
                 callback();
-        }
-    }
-
-    /// <summary>
-    /// A cancelled delay continues on the thread pool, so a timer can be changed while another thread disposes of it. One of
-    /// <see cref="FakeTimeProvider"/> would then fire without a callback.
-    /// </summary>
-    private sealed class LockedTimer(ITimer timer) : ITimer
-    {
-        private readonly Lock _gate = new();
-
-        public bool Change(TimeSpan dueTime, TimeSpan period)
-        {
-            lock (_gate)
-                return timer.Change(dueTime, period);
-        }
-
-        public void Dispose()
-        {
-            lock (_gate)
-                timer.Dispose();
-        }
-
-        public ValueTask DisposeAsync()
-        {
-            Dispose();
-            return ValueTask.CompletedTask;
         }
     }
 }
