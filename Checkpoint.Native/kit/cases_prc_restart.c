@@ -4,6 +4,9 @@
 
 #include "kit.h"
 
+/* For this long after a restart, a service may wait for programs that reconnect, before it takes a close for the last one. */
+#define RECONNECT_GRACE_MS 20000
+
 static void *restart(void *unused) {
     (void)unused;
     kit_restart_host();
@@ -39,7 +42,7 @@ KIT_CASE_WITHIN(PRC_15, "PRC-15", KIT_S | KIT_RESTART | KIT_OWN, 90, "while the 
     KIT_OK(K.CheckpointClose(reader));
     kit_expect_present(f.handle, f.name);
     KIT_OK(K.CheckpointClose(f.h));
-    kit_expect_absent(f.handle, f.name);
+    kit_expect_absent_within(f.handle, f.name, RECONNECT_GRACE_MS + KIT_LATE_MS);
 }
 
 static void *block(void *given) {
