@@ -12,23 +12,26 @@ internal static class SectionScan
     /// <summary>A page of several parts stops at this size, so that it travels in one frame unless a single part is larger.</summary>
     private const int PageBytes = 32 * 1024;
 
+    /// <summary>Room for a usual part with its data, below the size of the large object heap.</summary>
+    private const int LoadedPageBytes = 80 * 1024;
+
     /// <returns>An encoded <see cref="ScanPage"/> of one part.</returns>
     public static ReadOnlyMemory<byte> Step(SectionTable table, uint cursor) => Steps(table, cursor, work: 0);
 
     /// <summary>The same with further parts, while there is work (<see cref="ContentWork"/>) left.</summary>
-    public static ReadOnlyMemory<byte> Steps(SectionTable table, uint cursor, long work)
+    /// <param name="dataAfter">With it, the result is a <see cref="LoadedPage"/> with the data that has changed after it.</param>
+    public static ReadOnlyMemory<byte> Steps(SectionTable table, uint cursor, long work, long? dataAfter = null)
     {
-        var sections = new WireWriter();
+        var page = dataAfter is null ? new WireWriter() : new WireWriter(LoadedPageBytes);
+        page.U32(0);
         do
         {
-            cursor = ListPart(table, cursor, sections, out var records);
+            cursor = ListPart(table, cursor, page, dataAfter, out var records);
             work -= (records + 1) * ContentWork.PerElement;
         }
-        while (cursor != 0 && work > 0 && sections.Written.Length < PageBytes);
+        while (cursor != 0 && work > 0 && page.Length < PageBytes);
 
-        var page = new WireWriter();
-        page.U32(cursor);
-        page.Raw(sections.Written.Span);
+        page.PatchU32(0, cursor);
         return page.Written;
     }
 
@@ -61,7 +64,7 @@ internal static class SectionScan
     }
 
     /// <returns>The next cursor.</returns>
-    private static uint ListPart(SectionTable table, uint cursor, WireWriter page, out int records)
+    private static uint ListPart(SectionTable table, uint cursor, WireWriter page, long? dataAfter, out int records)
     {
         var parts = table.Records.Parts;
         var (number, next) = PartAt(cursor, parts.Count);
@@ -72,10 +75,24 @@ internal static class SectionScan
                 continue;
             page.U16((ushort)record.Id.Length);
             page.Raw(record.Id);
-            SectionHeader.Read(record.Value).Facts.Write(page);
+            var section = SectionHeader.Read(record.Value);
+            section.Facts.Write(page);
+            if (dataAfter is { } after)
+                WriteData(page, section, record.Value, after);
         }
 
         return next;
+    }
+
+    /// <summary>Only a section of up to one page has its data in the record of its header.</summary>
+    private static void WriteData(WireWriter page, SectionOutline section, ReadOnlySpan<byte> record, long after)
+    {
+        var hasData = section.Sequence > after && !section.IsCorrupted && SectionHeader.BytesBehind(section.Size) == section.Size;
+        page.Bool(hasData);
+        if (!hasData)
+            return;
+        page.I64(section.LastUpdate);
+        page.Bytes(record[^(int)section.Size..]);
     }
 
     private static uint Reverse(uint bits)

@@ -90,6 +90,9 @@ public static class ReplicaAgentProtocol
     /// <summary>See <see cref="SessionProtocol.ScanLocal"/>. It is never sent to another host either.</summary>
     internal sealed record ScanLocal(uint Cursor) : QueryBody;
 
+    /// <summary>See <see cref="SessionProtocol.LoadLocal"/>. It is never sent to another host either.</summary>
+    internal sealed record LoadLocal(uint Cursor, long After) : QueryBody;
+
     /// <summary>See <see cref="SessionProtocol.LookupLocal"/>. It is never sent to another host either.</summary>
     internal sealed record LookupLocal(IReadOnlyList<ReadElement> Elements) : QueryBody.Read(Elements);
 

@@ -10,39 +10,31 @@ namespace Checkpoint.Client.Following;
 /// </summary>
 internal sealed class CommittedReads(CallDoor calls, ulong handle, IncarnationId incarnation)
 {
-    private const int CallsAtOnce = 4;
+    private const int PagesAtOnce = 16;
+    private const int BatchesAtOnce = 4;
     private const int BatchSections = 2048;
     private const long BatchBytes = 4 << 20;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    public async Task<Dictionary<SectionId, SectionVersion>> ListAsync(CancellationToken cancel)
+    /// <summary>The first page is all that a small checkpoint has. The rest is divided into ranges, which are listed side by side.</summary>
+    /// <param name="after">The pages have the data of the small sections that have changed after this position.</param>
+    public async IAsyncEnumerable<LoadedPage> ListAsync(long after, [EnumeratorCancellation] CancellationToken cancel)
     {
         const long End = 1L << 32;
-        Dictionary<SectionId, SectionVersion> listed = [];
-        var first = await ListPageAsync(0).ConfigureAwait(false);
-        var share = ((End - first) / CallsAtOnce) + 1;
-        var starts = Enumerable.Range(0, CallsAtOnce).Select(number => first + (number * share));
-        await Task.WhenAll(starts.Select(start => ListRangeAsync(start, Math.Min(start + share, End)))).ConfigureAwait(false);
-        return listed;
+        var first = await ListPageAsync(0, after, cancel).ConfigureAwait(false);
+        Queue<(Task<LoadedPage> Page, long End)> ranges = [];
+        var share = (End - first.Next + PagesAtOnce - 1) / PagesAtOnce;
+        for (long start = first.Next; start is > 0 and < End; start += share)
+            ranges.Enqueue((ListPageAsync((uint)start, after, cancel), start + share));
+        yield return first;
 
-        async Task ListRangeAsync(long cursor, long end)
+        while (ranges.TryDequeue(out var range))
         {
-            while (cursor < end)
-                cursor = await ListPageAsync(cursor).ConfigureAwait(false);
-        }
-
-        async Task<long> ListPageAsync(long cursor)
-        {
-            var answer = await AskAsync(new SessionProtocol.ScanLocal(handle, (uint)cursor), IsCatchingUp, cancel).ConfigureAwait(false);
-            var page = ScanPage.Read(CallDoor.Expect<SessionProtocol.Data>(answer).Buffers[0]);
-            lock (listed)
-            {
-                foreach (var (id, facts) in page.Sections)
-                    listed[id] = new(facts.Sequence, facts.Size);
-            }
-
-            return page.Next == 0 ? End : page.Next;
+            var page = await range.Page.ConfigureAwait(false);
+            if (page.Next != 0 && page.Next < range.End)
+                ranges.Enqueue((ListPageAsync(page.Next, after, cancel), range.End));
+            yield return page;
         }
     }
 
@@ -54,7 +46,7 @@ internal sealed class CommittedReads(CallDoor calls, ulong handle, IncarnationId
         foreach (var batch in BatchesOf(wanted))
         {
             reads.Enqueue(ReadAsync(batch, cancel));
-            if (reads.Count == CallsAtOnce)
+            if (reads.Count == BatchesAtOnce)
                 yield return await reads.Dequeue().ConfigureAwait(false);
         }
 
@@ -76,8 +68,12 @@ internal sealed class CommittedReads(CallDoor calls, ulong handle, IncarnationId
         }
     }
 
-    /// <summary>The host has no full replica yet, or no room for the answer.</summary>
-    private static bool IsCatchingUp(SessionProtocol.Answer answer) => answer.Status is AisStatus.BadOperation or AisStatus.NoMemory;
+    /// <summary>It copies the data, because a reader that keeps one section must not keep the whole answer alive.</summary>
+    public SectionContent ContentOf(SectionFacts facts, long lastUpdate, ReadOnlyMemory<byte> data)
+    {
+        DateTimeOffset? expiresAt = facts.ExpirationTime == AisTime.End ? null : AisTime.ToUtc(facts.ExpirationTime);
+        return new(data.ToArray(), new(incarnation, facts.Sequence), expiresAt, AisTime.ToUtc(lastUpdate));
+    }
 
     private static IEnumerable<List<SectionId>> BatchesOf(Dictionary<SectionId, SectionVersion> wanted)
     {
@@ -95,6 +91,13 @@ internal sealed class CommittedReads(CallDoor calls, ulong handle, IncarnationId
 
         if (batch.Count > 0)
             yield return batch;
+    }
+
+    private async Task<LoadedPage> ListPageAsync(uint cursor, long after, CancellationToken cancel)
+    {
+        var load = new SessionProtocol.LoadLocal(handle, cursor, after);
+        var answer = await AskAsync(load, refusal => refusal.Status == AisStatus.NoMemory, cancel).ConfigureAwait(false);
+        return new(CallDoor.Expect<SessionProtocol.Data>(answer).Buffers[0]);
     }
 
     private async Task<List<FollowedSection>> ReadAsync(List<SectionId> ids, CancellationToken cancel)
@@ -120,14 +123,8 @@ internal sealed class CommittedReads(CallDoor calls, ulong handle, IncarnationId
         List<FollowedSection> sections = new(ids.Count);
         for (var index = 0; index < ids.Count; index++)
         {
-            var (sequence, expiration, _, _) = SectionFacts.Read(ref facts);
-            var lastUpdate = AisTime.ToUtc(lastUpdates.I64());
-            DateTimeOffset? expiresAt = expiration == AisTime.End ? null : AisTime.ToUtc(expiration);
-
-            // A reader that keeps one section must not keep the whole answer alive.
-            var content = sequence == SectionCondition.Absent
-                ? null
-                : new SectionContent(buffers[index + 1].ToArray(), new(incarnation, sequence), expiresAt, lastUpdate);
+            var (found, lastUpdate) = (SectionFacts.Read(ref facts), lastUpdates.I64());
+            var content = found.Sequence == SectionCondition.Absent ? null : ContentOf(found, lastUpdate, buffers[index + 1]);
             sections.Add(new(ids[index], content));
         }
 

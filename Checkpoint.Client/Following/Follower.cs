@@ -84,8 +84,16 @@ internal sealed class Follower(CallDoor calls, ulong handle, IncarnationId incar
     {
         while (await _work.Reader.ReadAsync(cancel).ConfigureAwait(false))
         {
-            if (await BeginRoundAsync(cancel).ConfigureAwait(false) is not { } round)
+            if (BeginRound() is not ({ } round, var applied))
                 continue;
+            if (round.Lists)
+            {
+                await foreach (var page in _reads.ListAsync(applied, cancel).ConfigureAwait(false))
+                    yield return TakeListed(page);
+                lock (state)
+                    state.EndListing();
+            }
+
             await foreach (var batch in _reads.ReadAsync(round.Wanted, cancel).ConfigureAwait(false))
             {
                 lock (state)
@@ -97,17 +105,25 @@ internal sealed class Follower(CallDoor calls, ulong handle, IncarnationId incar
         }
     }
 
-    private async ValueTask<FollowerRound?> BeginRoundAsync(CancellationToken cancel)
+    private (FollowerRound? Round, long Applied) BeginRound()
     {
-        FollowerRound? round;
         lock (state)
-            round = state.BeginRound();
-        if (round is not { Lists: true })
-            return round;
-        var listed = await _reads.ListAsync(cancel).ConfigureAwait(false);
+            return (state.BeginRound(), state.Applied);
+    }
+
+    private List<FollowedSection> TakeListed(LoadedPage page)
+    {
+        List<FollowedSection> taken = [];
         lock (state)
-            state.OnListed(listed);
-        return round;
+        {
+            foreach (var (id, facts, lastUpdate, data) in page.Sections())
+            {
+                if (state.OnListed(id, new(facts.Sequence, facts.Size), data is not null))
+                    taken.Add(new(id, _reads.ContentOf(facts, lastUpdate, data!.Value)));
+            }
+        }
+
+        return taken;
     }
 
     private void EndRound()

@@ -13,6 +13,9 @@ internal sealed class FollowerRound(long since)
     /// <summary>It begins with a listing of all sections, which then decides what is wanted.</summary>
     public bool Lists { get; set; }
 
+    /// <summary>The sections that its listing has named so far.</summary>
+    public HashSet<SectionId> Listed => field ??= [];
+
     /// <summary>The sections to read.</summary>
     public Dictionary<SectionId, SectionVersion> Wanted { get; } = [];
 

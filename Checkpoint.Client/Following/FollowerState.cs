@@ -86,20 +86,27 @@ internal sealed class FollowerState
     }
 
     /// <summary>For a round that lists. A restore can set a section back, so a lower sequence is a change too.</summary>
-    /// <param name="listed">All sections that the checkpoint has.</param>
-    public void OnListed(Dictionary<SectionId, SectionVersion> listed)
+    /// <param name="hasData">The listing has brought the section's data, so it need not be read.</param>
+    /// <returns>Whether the reader has to take that data.</returns>
+    public bool OnListed(SectionId id, SectionVersion version, bool hasData)
     {
-        var wanted = _running!.Wanted;
-        foreach (var (id, version) in listed)
-        {
-            if (_held.GetValueOrDefault(id, Nowhere) != version.Sequence)
-                wanted[id] = version;
-        }
+        // Pages can overlap, and the one that arrives later may be the older one.
+        if (!_running!.Listed.Add(id))
+            return false;
+        if (hasData)
+            return OnRead(id, version.Sequence);
+        if (_held.GetValueOrDefault(id, Nowhere) != version.Sequence)
+            _running.Wanted[id] = version;
+        return false;
+    }
 
+    /// <summary>All sections that the checkpoint has were listed.</summary>
+    public void EndListing()
+    {
         foreach (var id in _held.Keys)
         {
-            if (!listed.ContainsKey(id))
-                wanted[id] = default;
+            if (!_running!.Listed.Contains(id))
+                _running.Wanted[id] = default;
         }
     }
 

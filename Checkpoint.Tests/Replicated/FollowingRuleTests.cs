@@ -15,7 +15,9 @@ public sealed class FollowingRuleTests
         state.OnTold(9, now: 1);
 
         var round = state.BeginRound()!;
-        state.OnListed(new() { ["same"] = new(5, 0), ["changed"] = new(8, 0), ["restored"] = new(3, 0), ["new"] = new(9, 0) });
+        foreach (var (id, sequence) in ((string, long)[])[("same", 5), ("changed", 8), ("restored", 3), ("new", 9)])
+            state.OnListed(id, new(sequence, 0), hasData: false);
+        state.EndListing();
         state.OnChanged("same", 10, size: 0, now: 2);
         state.OnTold(10, now: 2);
         Assert.Equal(1, state.BehindSince);
@@ -23,6 +25,22 @@ public sealed class FollowingRuleTests
 
         Assert.Equal(["changed", "gone", "new", "restored"], round.Wanted.Keys.Select(id => $"{id}").Order());
         Assert.Equal((9L, 2L), (state.Applied, state.BehindSince!.Value));
+    }
+
+    [Fact(DisplayName = "Data that a listing brings is taken once and not read again, even if an older page repeats its section")]
+    public void Listing_with_data()
+    {
+        var state = new FollowerState();
+        state.OnRead("same", 5);
+        state.OnGap(now: 1);
+        var round = state.BeginRound()!;
+
+        Assert.False(state.OnListed("same", new(5, 0), hasData: true));
+        Assert.True(state.OnListed("new", new(8, 0), hasData: true));
+        Assert.False(state.OnListed("new", new(7, 0), hasData: true));
+        state.EndListing();
+
+        Assert.Empty(round.Wanted);
     }
 
     [Fact(DisplayName = "A reader that stalls costs a listing, and not memory for each change")]

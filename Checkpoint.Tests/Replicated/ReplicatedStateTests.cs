@@ -124,6 +124,31 @@ public sealed class ReplicatedStateTests : IAsyncLifetime
         Assert.Equal(["a 1", "a "], told);
     }
 
+    [Fact(DisplayName = "A listing of many pages yields each section once, whether it is empty, small or larger than a page")]
+    public async Task Sizes()
+    {
+        var client = await _service.ConnectAsync();
+        await using var sections = await client.OpenOrCreateAsync("sizes");
+        int[] sizes = [0, 1, 200, 16 * 1024, (16 * 1024) + 1, 100_000];
+        Dictionary<SectionId, byte[]> written = [];
+        for (var number = 0; number < 300; number++)
+        {
+            written[$"{number}"] = [.. Enumerable.Repeat((byte)number, sizes[number % sizes.Length])];
+            await sections.SetAsync($"{number}", written[$"{number}"]);
+        }
+
+        await using var following = sections.FollowAsync().GetAsyncEnumerator();
+        while (written.Count > 0)
+        {
+            Assert.True(await following.MoveNextAsync().AsTask().WaitAsync(Patience));
+            var (id, content) = following.Current;
+            var read = await sections.ReadSectionAsync(id);
+            Assert.True(written.Remove(id, out var data), $"{id} came twice");
+            Assert.Equal(data, content!.Data.ToArray());
+            Assert.Equal((read.Position, read.LastUpdate), (content.Position, content.LastUpdate));
+        }
+    }
+
     [Fact(DisplayName = "A hosted service and an actor get the state for each term, and hand it on when their application stops")]
     public async Task Hosted()
     {

@@ -127,7 +127,7 @@ public sealed class ReconnectSpecs : IAsyncLifetime
         Assert.Equal([.. expected, "last new"], await NextTextsAsync(followed, expected.Count + 1));
     }
 
-    [Fact(DisplayName = "FollowAsync waits while the active's host restarts, and show says that there is no active replica")]
+    [Fact(DisplayName = "FollowAsync goes on while the active's host restarts, and show says that there is no active replica")]
     public async Task Follower_without_an_active_replica()
     {
         var attributes = new CheckpointAttributes { Flags = CreationFlags.WriteActiveReplica | CreationFlags.Collocated };
@@ -141,9 +141,11 @@ public sealed class ReconnectSpecs : IAsyncLifetime
         await _hosts[0].StopAsync();
         var next = NextTextsAsync(followed, 1);
         Assert.Contains("no active replica", (await _cluster.CommandAsync(1, "show", "calls")).Out, StringComparison.Ordinal);
-        await _cluster.RunAsync(0);
-
         Assert.Equal(["s two"], await next);
+        await _cluster.RunAsync(0);
+        await written.SetAsync("s", "three"u8.ToArray());
+
+        Assert.Equal(["s three"], await NextTextsAsync(followed, 1));
         Assert.DoesNotContain("no active replica", (await _cluster.CommandAsync(1, "show", "calls")).Out, StringComparison.Ordinal);
     }
 

@@ -272,7 +272,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
             query.Answer(new ContentResult(AisStatus.BadOperation, $"this host's replica of {replica.Name} is incomplete or quarantined"));
     }
 
-    private static bool IsOfFollower(QueryBody body) => body is ReplicaAgentProtocol.LookupLocal or ReplicaAgentProtocol.CatchUp;
+    private static bool IsOfFollower(QueryBody body) =>
+        body is ReplicaAgentProtocol.LoadLocal or ReplicaAgentProtocol.LookupLocal or ReplicaAgentProtocol.CatchUp;
 
     /// <summary>A replica that cannot serve refuses as it refuses a tracker.</summary>
     private void ServeFollower(QueryRequest query, Replica replica)

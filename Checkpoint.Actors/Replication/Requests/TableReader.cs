@@ -40,6 +40,8 @@ internal static class TableReader
                 return (Reserved(SectionScan.Step(table, scan.Cursor), room), null);
             case ReplicaAgentProtocol.ScanLocal scan:
                 return (Reserved(SectionScan.Steps(table, scan.Cursor, replica.StepWorkMax), room), null);
+            case ReplicaAgentProtocol.LoadLocal load:
+                return (Reserved(SectionScan.Steps(table, load.Cursor, replica.StepWorkMax, load.After), room), null);
             case QueryBody.Read read:
                 return Begin(read, table, pending, replica.StepWorkMax, room);
             case ReplicaAgentProtocol.CatchUp:

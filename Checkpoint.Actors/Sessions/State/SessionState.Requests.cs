@@ -92,7 +92,7 @@ public sealed partial class SessionState
 
     private Refusal? CheckProtocol(Command command)
     {
-        if (command is Commit or LookupLocal or CatchUp)
+        if (command is Commit or LoadLocal or LookupLocal or CatchUp)
             return Require(ProtocolFor.Standbys, "a leader's writes, positions of writes and a follower's questions");
         if (command is Change { Op: ContentOp.Transaction { CreatesEphemeral: true } } && ClusterProtocol() < ProtocolFor.Standbys)
         {
@@ -234,6 +234,7 @@ public sealed partial class SessionState
             ReadSection read => Query(pending, new QueryBody.ReadSection(read.Section, read.Size)),
             Lookup lookup => Query(pending, new QueryBody.Lookup(lookup.Elements)),
             Scan scan => Query(pending, new QueryBody.Scan(scan.Cursor)),
+            LoadLocal load => Query(pending, new ReplicaAgentProtocol.LoadLocal(load.Cursor, load.After)),
             ScanLocal scan => Query(pending, new ReplicaAgentProtocol.ScanLocal(scan.Cursor)),
             LookupLocal lookup => Query(pending, new ReplicaAgentProtocol.LookupLocal(lookup.Elements)),
             CatchUp => Query(pending, new ReplicaAgentProtocol.CatchUp()),

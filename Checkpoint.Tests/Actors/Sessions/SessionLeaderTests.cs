@@ -16,7 +16,10 @@ public sealed class SessionLeaderTests
     {
         var driver = new SessionDriver(protocol: ProtocolFor.Standbys - 1);
         var handle = driver.Open().Handle;
-        Command[] commands = [new Commit(handle, Barrier, null), new LookupLocal(handle, [new("s", 0, 1)]), new CatchUp(handle)];
+        Command[] commands =
+        [
+            new Commit(handle, Barrier, null), new LoadLocal(handle, 0, 0), new LookupLocal(handle, [new("s", 0, 1)]), new CatchUp(handle),
+        ];
 
         Assert.All(commands, command =>
         {

@@ -40,6 +40,7 @@ internal static class SessionSamples
         ("request-commit", new Request(1, 5, new Commit(3, new ContentOp.DeleteSection(Section), null))),
         ("request-commit-term", new Request(2, 5, new Commit(3, new ContentOp.Transaction([], []), new(new("job"), 7)))),
         ("request-LookupLocal", new Request(3, 5, new LookupLocal(3, [new(Section, 0, ReadElement.Whole)]))),
+        ("request-LoadLocal", new Request(4, 5, new LoadLocal(3, Cursor: 7, After: 9))),
         ("request-CatchUp", new Request(4, 5, new CatchUp(3))),
         ("answer-Committed", new Answer(1, AisStatus.Ok, Body: new Committed(12, Section))),
         ("answer-CatchUpTo", new Answer(4, AisStatus.Ok, Body: new CatchUpTo(12, IsUnlinked: true))),

@@ -15,6 +15,7 @@ internal static class CommandCodec
     private const byte CommitTag = 25;
     private const byte LookupLocalTag = 26;
     private const byte CatchUpTag = 27;
+    private const byte LoadLocalTag = 28;
     public const byte ReadTag = 9;
     public const byte ReadSectionTag = 16;
 
@@ -62,6 +63,11 @@ internal static class CommandCodec
                 break;
             case IterationFinalize finalize:
                 WriteHandle(to, 13, finalize.Iteration);
+                break;
+            case LoadLocal load:
+                WriteHandle(to, LoadLocalTag, load.Handle);
+                to.U32(load.Cursor);
+                to.I64(load.After);
                 break;
             case ScanLocal scan:
                 WriteHandle(to, 23, scan.Handle);
@@ -124,6 +130,7 @@ internal static class CommandCodec
             CommitTag => ReadCommit(ref from),
             LookupLocalTag => new LookupLocal(from.U64(), ReadCodec.ReadElements(ref from)),
             CatchUpTag => new CatchUp(from.U64()),
+            LoadLocalTag => new LoadLocal(from.U64(), from.U32(), from.I64()),
             32 => new GetNodeStatus(),
             33 => new ListCheckpoints(),
             34 => new ShowCheckpoint(from.Name()),

@@ -231,7 +231,11 @@ public static class SessionProtocol
     internal sealed record TrackAndCompare(ulong Handle) : Track(Handle, true);
 
     /// <summary>As <see cref="Scan"/>, of what is committed at the answering host. It needs no active replica, and no linked name.</summary>
-    internal sealed record ScanLocal(ulong Handle, uint Cursor) : Command;
+    internal record ScanLocal(ulong Handle, uint Cursor) : Command;
+
+    /// <summary>As <see cref="ScanLocal"/>, but the answer is a <see cref="LoadedPage"/>, which saves a follower most lookups.</summary>
+    /// <param name="After">The page has the data of the small sections that have changed after this position.</param>
+    internal sealed record LoadLocal(ulong Handle, uint Cursor, long After) : ScanLocal(Handle, Cursor);
 
     /// <summary>As <see cref="Lookup"/>, of the state that <see cref="ScanLocal"/> lists. A last buffer has the last updates.</summary>
     internal sealed record LookupLocal(ulong Handle, IReadOnlyList<ReadElement> Elements) : Read(Handle, Elements);

@@ -122,24 +122,28 @@ internal sealed class SimFollower
             return;
         _isInRound = true;
         if (round.Lists)
-            List(round, [], cursor: 0);
+            List(round, cursor: 0);
         else
             Read(new(round.Wanted.Keys));
     }
 
-    private void List(FollowerRound round, Dictionary<SectionId, SectionVersion> listed, uint cursor) =>
-        _connection.Insist(() => new ScanLocal(_connection.FollowerHandle, cursor), result =>
+    private void List(FollowerRound round, uint cursor) =>
+        _connection.Insist(() => new LoadLocal(_connection.FollowerHandle, cursor, _state.Applied), result =>
         {
-            var page = ScanPage.Read(((Data)result!).Buffers[0]);
-            foreach (var (id, facts) in page.Sections)
-                listed[id] = new(facts.Sequence, facts.Size);
+            var page = new LoadedPage(((Data)result!).Buffers[0]);
+            foreach (var (id, facts, _, data) in page.Sections())
+            {
+                if (_state.OnListed(id, new(facts.Sequence, facts.Size), data is not null))
+                    Copy[id] = Judged(id, new(facts, data!.Value));
+            }
+
             if (page.Next != 0)
             {
-                List(round, listed, page.Next);
+                List(round, page.Next);
                 return;
             }
 
-            _state.OnListed(listed);
+            _state.EndListing();
             Read(new(round.Wanted.Keys));
         });
 
@@ -172,10 +176,16 @@ internal sealed class SimFollower
             return;
         }
 
-        var value = BinaryPrimitives.ReadInt64LittleEndian(section.Data.Span);
-        _judge.OnFollowerRead(id, section.Facts.Sequence, value);
+        var value = Judged(id, section);
         if (_state.OnRead(id, section.Facts.Sequence))
             Copy[id] = value;
+    }
+
+    private long Judged(SectionId id, FoundSection section)
+    {
+        var value = BinaryPrimitives.ReadInt64LittleEndian(section.Data.Span);
+        _judge.OnFollowerRead(id, section.Facts.Sequence, value);
+        return value;
     }
 
     private void EndRound()

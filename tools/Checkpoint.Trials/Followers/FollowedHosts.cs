@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Checkpoint.Trials.Followers;
 
 /// <summary>One of our two followers, on a client that reaches its host by TCP.</summary>
@@ -6,7 +8,9 @@ namespace Checkpoint.Trials.Followers;
 internal sealed class FollowedHosts(CheckpointClient client, ICheckpoint handle, IReadOnlyList<ICheckpoint> writers, bool isCopy)
     : IFollowedService
 {
-    private static readonly SectionCodec<byte[]> Bytes = new(content => content, content => content.ToArray());
+    /// <summary>It decodes only the number, as the other followers do.</summary>
+    private static readonly SectionCodec<StrongBox<int>> Numbers =
+        new(number => NumberedSections.ContentOf(number.Value), content => new(NumberCopy.NumberOf(content.Span)));
 
     public string Name => isCopy ? "CheckpointCopy" : "FollowAsync";
 
@@ -20,10 +24,10 @@ internal sealed class FollowedHosts(CheckpointClient client, ICheckpoint handle,
     private async Task CopyAsync(NumberCopy copy, CancellationToken cancel)
     {
         // The writers begin only after the listing, so no change can overtake it.
-        await using var sections = await client.OpenCopyAsync(handle.Name, Bytes, cancel);
-        sections.Changed += (_, id) => copy.Take(NumberCopy.NumberOf(sections.Get(id)));
-        foreach (var (_, content) in sections)
-            copy.Take(NumberCopy.NumberOf(content));
+        await using var sections = await client.OpenCopyAsync(handle.Name, Numbers, cancel);
+        sections.Changed += (_, id) => copy.Take(sections.Get(id)!.Value);
+        foreach (var (_, number) in sections)
+            copy.Take(number.Value);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, cancel);
     }
 
