@@ -44,7 +44,7 @@ internal sealed class FollowedCheckpoint : IDisposable
     }
 
     /// <returns>The position that has all acknowledged updates; null if the checkpoint has ended.</returns>
-    public async Task<long?> TryAskTargetAsync(CancellationToken cancel)
+    private async Task<long?> TryAskTargetAsync(CancellationToken cancel)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, Ended);
         try

@@ -48,8 +48,8 @@ public sealed class LeaderState<T> : IEnumerable<KeyValuePair<SectionId, T>>
         _writer.Write([.. changes.Select(change => WriteOf(change.Id, change.Value))]);
 
     /// <summary>Ends when the hosts have all writes so far. Await it before you tell anybody what <see cref="Get"/> has returned.</summary>
-    /// <inheritdoc cref="SetAsync" path="/exception"/>
-    public Task SavedAsync() => _writer.Saved;
+    /// <exception cref="CheckpointException">TIMEOUT if the term has ended. Each write was applied at most once.</exception>
+    public Task SavedAsync() => _writer.SavedAsync();
 
     /// <summary>The sections at this call, without empty ones, in no order.</summary>
     public IEnumerator<KeyValuePair<SectionId, T>> GetEnumerator() => _codec.DecodeAll(_writer.Snapshot()).GetEnumerator();

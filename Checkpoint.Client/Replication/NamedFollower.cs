@@ -23,8 +23,8 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
     /// <summary>What the next open finds.</summary>
     private TaskCompletionSource<FollowedCheckpoint?> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Since when an open or a probe has been without an answer; null if none is.</summary>
-    private long? _unsureSince = client.Calls.Clock.GetTimestamp();
+    /// <summary>When the next open or probe is due. It is set ahead, because a process that was paused has not yet asked.</summary>
+    private long _unsureFrom = client.Calls.Clock.GetTimestamp();
 
     /// <summary>See <see cref="FollowerState.Applied"/>.</summary>
     public long Applied
@@ -41,7 +41,10 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
         get
         {
             lock (_state)
-                return ((long?[])[_state.BehindSince, _unsureSince]).Min() is { } since ? Clock.GetElapsedTime(since) : TimeSpan.Zero;
+            {
+                var now = Clock.GetTimestamp();
+                return Clock.GetElapsedTime(Math.Min(_state.BehindSince ?? now, _unsureFrom), now);
+            }
         }
     }
 
@@ -59,7 +62,7 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
                 lock (_state)
                     held.ForEach(id => _state.OnRead(id, null));
                 yield return held.ConvertAll(id => new FollowedSection(id, null));
-                SetUnsure(null);
+                OnCurrent();
                 attempt.SetResult(null);
                 await PauseAsync(cancel).ConfigureAwait(false);
                 continue;
@@ -107,7 +110,7 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
         {
             var attempt = _next;
             _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _unsureSince ??= Clock.GetTimestamp();
+            _unsureFrom = Math.Min(_unsureFrom, Clock.GetTimestamp());
             return (attempt, _state.OnReplaced());
         }
     }
@@ -171,17 +174,16 @@ internal sealed class NamedFollower(CheckpointClient client, CheckpointName name
 
     private async Task ProbeAsync(FollowedCheckpoint followed)
     {
-        while (await followed.TryAskTargetAsync(CancellationToken.None).ConfigureAwait(false) is not null)
+        while (await followed.TryCatchUpAsync(CancellationToken.None).ConfigureAwait(false))
         {
-            SetUnsure(null);
+            OnCurrent();
             await Task.Delay(ProbeInterval, Clock, followed.Ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            SetUnsure(Clock.GetTimestamp());
         }
     }
 
-    private void SetUnsure(long? since)
+    private void OnCurrent()
     {
         lock (_state)
-            _unsureSince = since;
+            _unsureFrom = Clock.GetTimestamp() + (long)(ProbeInterval.TotalSeconds * Clock.TimestampFrequency);
     }
 }

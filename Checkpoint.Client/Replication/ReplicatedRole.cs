@@ -52,9 +52,7 @@ internal sealed class ReplicatedRole(
             var followed = await _copy.CatchUpAsync(cancel).ConfigureAwait(false);
             if (followed?.Incarnation != handle.Incarnation)
                 return null;
-            if (_announced != handle.Incarnation)
-                client.Raised?.Invoke($"The copy of '{name}' is current with {_copy.Count} sections, so this instance stands by.");
-            _announced = handle.Incarnation;
+            Announce(handle.Incarnation, _copy.Count);
             using var present = CancellationTokenSource.CreateLinkedTokenSource(cancel, followed.Ended);
             return await client.RunAsActiveAsync(name, (fencing, lost) => LeadAsync(handle, followed, fencing, lost), present.Token)
                 .ConfigureAwait(false);
@@ -67,6 +65,15 @@ internal sealed class ReplicatedRole(
         {
             return null;
         }
+    }
+
+    private void Announce(IncarnationId incarnation, int sections)
+    {
+        if (_announced == default)
+            client.Raised?.Invoke($"The copy of '{name}' is current with {sections} sections, so this instance stands by.");
+        else if (_announced != incarnation)
+            CheckpointClient.Warn(client, $"The checkpoint '{name}' was unlinked or lost. Its successor has {sections} sections.");
+        _announced = incarnation;
     }
 
     private bool Passes(CheckpointException refusal) => client.Status != ConnectionStatus.Closed

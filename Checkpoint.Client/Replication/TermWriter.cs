@@ -13,16 +13,6 @@ internal sealed class TermWriter(SessionCheckpoint bound, SectionCopy copy, Acti
     private CheckpointException? _end;
     private Task _learning = Task.CompletedTask;
 
-    /// <summary>Ends when the hosts have all writes so far. It fails after the term, whose last writes may have been refused.</summary>
-    public Task Saved
-    {
-        get
-        {
-            lock (_writes)
-                return _end is null ? LastBatch : Task.FromException(_end);
-        }
-    }
-
     public int Count
     {
         get
@@ -80,6 +70,23 @@ internal sealed class TermWriter(SessionCheckpoint bound, SectionCopy copy, Acti
         if (sent is not null)
             _ = SendAsync(sent);
         return batch.Saved.Task;
+    }
+
+    /// <summary>Ends when the hosts have all writes so far. It fails after the term, whose last writes may have been refused.</summary>
+    public async Task SavedAsync()
+    {
+        Task saved;
+        lock (_writes)
+            saved = _end is null ? LastBatch : Task.FromException(_end);
+        try
+        {
+            await saved.ConfigureAwait(false);
+        }
+        catch (CheckpointException)
+        {
+            // The status of the last write says nothing about the earlier ones, so it must not reach this caller. onFailed has reported it.
+            throw new CheckpointException(AisStatus.Timeout, "the term has ended, and the next one shows which writes were saved");
+        }
     }
 
     /// <summary>Refuses further writes, and waits for the outcome of the others, which their writers get.</summary>

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Checkpoint.Client;
 using Checkpoint.Testing;
+using Checkpoint.Tests.AkkaApplications;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using static Checkpoint.Tests.Replicated.Counts;
@@ -67,7 +68,9 @@ public sealed class ReplicatedStateTests : IAsyncLifetime
 
         _service.TimeOutNextWrite("counts", isApplied);
         var unknown = await Assert.ThrowsAsync<CheckpointException>(() => first.SetAsync("a", new(2)));
-        await Assert.ThrowsAsync<CheckpointException>(() => first.SetAsync("a", new(3)));
+        var later = await Assert.ThrowsAsync<CheckpointException>(() => first.SetAsync("a", new(3)));
+        var all = await Assert.ThrowsAsync<CheckpointException>(first.SavedAsync);
+        Assert.Equal((AisStatus.TryAgain, AisStatus.Timeout), (later.Status, all.Status));
 
         await ended.WaitAsync(Patience);
         Assert.Equal((AisStatus.Timeout, expected), (unknown.Status, (await active.NextTermAsync()).State.Get("a")!.Value));
@@ -122,6 +125,25 @@ public sealed class ReplicatedStateTests : IAsyncLifetime
         await copy.CatchUpAsync().WaitAsync(Patience);
 
         Assert.Equal(["a 1", "a "], told);
+    }
+
+    [Fact(DisplayName = "A copy that was paused reports its lag before any of its timers has fired")]
+    public async Task Paused()
+    {
+        var time = new SteppedClock();
+        var clock = new LeaseWorld.FaultyClock(time);
+        await using var service = new FakeCheckpointService(clock);
+        var client = await service.ConnectAsync();
+        await using var counts = await client.OpenOrCreateAsync("counts");
+        await using var copy = await client.OpenCopyAsync("counts", Codec);
+        time.Advance(TimeSpan.FromSeconds(0.1));
+        await Cluster.Eventually.TrueAsync("its first probe is answered", () => Task.FromResult(copy.Lag == TimeSpan.Zero));
+
+        clock.Pause();
+        time.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.InRange(copy.Lag, TimeSpan.FromSeconds(9), TimeSpan.FromSeconds(9.1));
+        clock.Resume();
     }
 
     [Fact(DisplayName = "A listing of many pages yields each section once, whether it is empty, small or larger than a page")]

@@ -38,6 +38,7 @@ public static class CheckpointAkkaHosting
     /// on their leader. Each term gets a new actor, whose state has every acknowledged write. It is stopped when its term ends. At a
     /// shutdown it first empties its mailbox. If it stops by itself, the instance gives up the leadership, and competes again.
     /// </summary>
+    /// <remarks>The name in the actor's path is escaped by <see cref="Uri.EscapeDataString(string)"/>.</remarks>
     /// <param name="props">Makes the actor of one term.</param>
     /// <inheritdoc cref="ReplicatedState.RunReplicatedAsync" path="/param"/>
     public static AkkaConfigurationBuilder WithReplicatedState<T>(

@@ -47,10 +47,10 @@ build_seeded_tests() {
     <Compile Include="../Checkpoint.Tests/Mirrors/MirrorBucketTests.cs;../Checkpoint.Tests/Mirrors/MirrorMachineTests.cs" />
     <Compile Include="../Checkpoint.Tests/Mirrors/PromotionRuleTests.cs" />
     <Compile Include="../Checkpoint.Tests/AkkaApplications/LeaseRuleTests.cs;../Checkpoint.Tests/AkkaApplications/LeaseWorld.cs" />
+    <Compile Include="../Checkpoint.Tests/AkkaApplications/SteppedClock.cs" />
     <Compile Include="../Checkpoint.Tests/Caching/Interposed.cs;../Checkpoint.Tests/Seed.cs" />
     <ProjectReference Include="../src/Checkpoint.AkkaHosting/Checkpoint.AkkaHosting.csproj" />
     <ProjectReference Include="../src/Checkpoint.Testing/Checkpoint.Testing.csproj" />
-    <PackageReference Include="Microsoft.Extensions.TimeProvider.Testing" />
     <ProjectReference Include="../tools/Checkpoint.Simulation/Checkpoint.Simulation.csproj" />
     <PackageReference Include="Microsoft.NET.Test.Sdk" />
     <PackageReference Include="xunit" />
