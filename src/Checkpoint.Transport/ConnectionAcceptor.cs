@@ -17,7 +17,7 @@ internal sealed class ConnectionAcceptor(Security security, ConnectionOptions op
     public ThreadSockets? Gateway { get; set; }
 
     /// <returns>
-    /// Null if the connection is not for Akka: it was a probe by another host or by monitoring, or it went to the gateway.
+    /// Null if the connection is not for Akka: it was a probe by another host or by monitoring, or it was for the gateway.
     /// </returns>
     public async Task<(IFrameConnection Connection, Role? Peer)?> AcceptAsync(Socket socket, CancellationToken stop)
     {
@@ -74,11 +74,12 @@ internal sealed class ConnectionAcceptor(Security security, ConnectionOptions op
     }
 
     /// <summary>As a frame's length, the gateway's preamble would be 1.4 GB.</summary>
-    private bool IsForGateway(FrameException other) => Gateway is not null && other.Unread.Span.StartsWith("CKPT"u8);
+    private static bool IsForGateway(FrameException other) => other.Unread.Span.StartsWith("CKPT"u8);
 
+    /// <summary>Relays and clients also greet a starting host. They report the closed connection themselves, and try again.</summary>
     private (IFrameConnection, Role?)? HandOver(ThreadSocket client, FrameException other, IFrameConnection unused)
     {
         (client.Heard, client.Raw.Awaits) = (other.Unread.ToArray(), false);
-        return Gateway!.TryAdopt(client) ? null : Close(unused);
+        return Gateway?.TryAdopt(client) == true ? null : Close(unused);
     }
 }

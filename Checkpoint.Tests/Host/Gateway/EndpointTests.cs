@@ -65,6 +65,21 @@ public sealed class EndpointTests : GatewayFixture
         await _host.WarningAsync("a client was refused: 127.0.0.1: the connection ended before its Hello");
     }
 
+    [Fact(DisplayName = "A client that greets the remoting port before the gateway is open is turned away without a warning")]
+    public async Task Too_early()
+    {
+        using var early = _other.Transport.Connect("127.0.0.1", _host.Address.Port!.Value, Patience);
+        early.Stream.Write(GatewayFrame.Preamble(SessionProtocol.Version));
+        Assert.True(IsCutOff(early.Socket));
+
+        // The warning about this one comes after any about the first.
+        using var garbage = _other.Transport.Connect("127.0.0.1", _host.Address.Port.Value, Patience);
+        garbage.Stream.Write("TCP POST"u8);
+        await _host.WarningAsync("a frame of 542131028 bytes");
+
+        Assert.Equal(1, _host.CountOf("was refused"));
+    }
+
     [Fact(DisplayName = "A client that is silent ends after silence-max, since its machine may be gone; one that beats stays, and one above clients-max is told so")]
     public async Task Silence()
     {
