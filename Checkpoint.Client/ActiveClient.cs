@@ -6,6 +6,9 @@ namespace Checkpoint.Client;
 /// <summary>One active program of many: the others stand by, and one of them goes on when it ends.</summary>
 public static class ActiveClient
 {
+    /// <summary>Work that watches the application's stop by itself has this time for its last writes.</summary>
+    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// Waits until this program is the active one of <paramref name="name"/>, then does <paramref name="work"/>. Of all programs of the cluster that ask for a
     /// name, one at a time is. This one is it until the work ends, the program dies or is frozen, the connection for its leaderships breaks, or its host is not sure of the cluster any more
@@ -18,7 +21,10 @@ public static class ActiveClient
     /// Its first argument is the fencing number: higher for each later active program of the name. Give it with whatever is written elsewhere, and let the
     /// place that is written to refuse a lower one than it has seen: only that stops what was on its way when this program lost its turn.
     /// </param>
-    /// <param name="cancel">Ends the waiting, and the work by its token.</param>
+    /// <param name="cancel">
+    /// Ends the waiting, and the work by its token. Without one, a call on the client of <c>AddCheckpointClient</c> is cancelled if it
+    /// still runs one second after the application has begun to stop.
+    /// </param>
     /// <returns>What the work returned while this program was active.</returns>
     /// <exception cref="ArgumentException">The name is empty or too long, or the client is a mock.</exception>
     /// <exception cref="CheckpointException">The service refuses for good, like ACCESS or NO_SPACE (4,096 names are active).</exception>
@@ -28,7 +34,9 @@ public static class ActiveClient
     {
         ArgumentNullException.ThrowIfNull(work);
         var connected = client.UnwrapOrThrow();
-        return new ActiveRole<T>(connected, ActiveNames.SectionOf(name), work).RunAsync(cancel);
+        var role = new ActiveRole<T>(connected, ActiveNames.SectionOf(name), work);
+        var endsWithApplication = !cancel.CanBeCanceled && connected.Stopping is { CanBeCanceled: true, IsCancellationRequested: false };
+        return endsWithApplication ? RunUntilStopAsync(role, connected) : role.RunAsync(cancel);
     }
 
     /// <inheritdoc cref="RunAsActiveAsync{T}"/>
@@ -49,4 +57,12 @@ public static class ActiveClient
     /// <summary>Opens the checkpoint that has a section for each leadership.</summary>
     internal static ValueTask<ICheckpoint> OpenLeadersAsync(this ICheckpointClient client, CancellationToken cancel) =>
         client.OpenOrCreateAsync(ActiveNames.Checkpoint, CheckpointAttributes.Of(ActiveNames.Attributes), cancel: cancel);
+
+    /// <summary>The client outlives the application's workers, so nothing else would end one that waits for this call.</summary>
+    private static async Task<T> RunUntilStopAsync<T>(ActiveRole<T> role, CheckpointClient client)
+    {
+        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, client.Options.Clock);
+        using var stopping = client.Stopping.Register(() => late.CancelAfter(StopGrace));
+        return await role.RunAsync(late.Token).ConfigureAwait(false);
+    }
 }

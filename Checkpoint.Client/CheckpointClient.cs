@@ -85,6 +85,9 @@ public sealed class CheckpointClient : ICheckpointClient
     /// <summary>Is told what belongs into the application's log, such as the limits that an owner has raised.</summary>
     internal Action<string>? Raised { get; set; }
 
+    /// <summary>Is cancelled when the application that owns this client begins to stop.</summary>
+    internal CancellationToken Stopping { get; set; }
+
     /// <summary>The latest change, with its reason.</summary>
     internal ConnectionChangedEventArgs Present => _present;
 

@@ -127,6 +127,7 @@ public static class CheckpointClientHosting
         var client = CheckpointClient.Create(options, log.OnConnectionChanged, log.OnTurnLost);
         client.Calls.Gate = services.GetService<Connection.StartGate>();
         client.Raised = log.OnRaised;
+        client.Stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None;
         return new ClientOwner(client, services);
     }
 
