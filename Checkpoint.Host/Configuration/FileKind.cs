@@ -9,7 +9,10 @@ internal static class FileKind
 {
     private const int FromHere = -100;
     private const uint TypeOnly = 1;
+    private const uint InodeOnly = 0x100;
     private const int AnswerBytes = 256;
+    private const int InodeAt = 32;
+    private const int DeviceAt = 136;
     private const int ModeAt = 28;
     private const int TypeMask = 0xF000;
     private const int Pipe = 0x1000;
@@ -18,6 +21,19 @@ internal static class FileKind
     public static bool IsPipe(string path) => Of(path) == Pipe;
 
     public static bool IsSocket(string path) => Of(path) == Socket;
+
+    /// <summary>Tells a file that is still open from any other that takes its name.</summary>
+    /// <returns>Null when nothing is there that this process may see.</returns>
+    public static (ulong Device, ulong Inode)? IdentityOf(string path)
+    {
+        var answer = new byte[AnswerBytes];
+        return statx(FromHere, Encoding.UTF8.GetBytes(path + '\0'), 0, InodeOnly, answer) == 0
+            ? (BitConverter.ToUInt64(answer, DeviceAt), BitConverter.ToUInt64(answer, InodeAt))
+            : null;
+    }
+
+    /// <summary>Whether the path still leads to the file that <see cref="IdentityOf"/> has found there.</summary>
+    public static bool IsStill(string path, (ulong Device, ulong Inode)? identity) => identity is not null && IdentityOf(path) == identity;
 
     /// <returns>0 when nothing is there that this process may see.</returns>
     private static int Of(string path)

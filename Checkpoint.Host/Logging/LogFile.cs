@@ -1,3 +1,7 @@
+using System.Runtime.InteropServices;
+using Checkpoint.Host.Configuration;
+using Microsoft.Win32.SafeHandles;
+
 namespace Checkpoint.Host.Logging;
 
 /// <summary>
@@ -6,7 +10,11 @@ namespace Checkpoint.Host.Logging;
 /// </summary>
 public sealed class LogFile(string path, long sizeMaxBytes) : ILineTarget
 {
+    private const int SetFlags = 4;
+    private const int Append = 0x400;
+
     private FileStream? _file;
+    private (ulong, ulong)? _identity;
     private volatile bool _isReopenWanted;
 
     /// <summary>The file may have been moved away by others: the next line goes to a new one of its name.</summary>
@@ -14,18 +22,31 @@ public sealed class LogFile(string path, long sizeMaxBytes) : ILineTarget
 
     /// <exception cref="IOException">It cannot be opened.</exception>
     /// <exception cref="UnauthorizedAccessException">The same.</exception>
-    public void Open() => _file ??= new FileStream(path, new FileStreamOptions
+    public void Open()
     {
-        Mode = FileMode.Append,
-        Access = FileAccess.Write,
-        Share = FileShare.ReadWrite | FileShare.Delete,
-        BufferSize = 0,
-        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
-    });
+        if (_file is not null)
+            return;
+        _file = new FileStream(path, new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.Write,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+            BufferSize = 0,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
+        });
+        _identity = FileKind.IdentityOf(path);
+
+        // FileMode.Append would write at an offset of its own, which leaves a hole in a file that logrotate has truncated.
+        if (fcntl(_file.SafeFileHandle, SetFlags, Append) == 0)
+            return;
+        var error = Marshal.GetLastPInvokeErrorMessage();
+        Dispose();
+        throw new IOException(error);
+    }
 
     public void Write(ReadOnlySpan<byte> lines)
     {
-        if (_isReopenWanted)
+        if (_isReopenWanted || !FileKind.IsStill(path, _identity))
         {
             _isReopenWanted = false;
             Dispose();
@@ -47,6 +68,9 @@ public sealed class LogFile(string path, long sizeMaxBytes) : ILineTarget
         _file?.Dispose();
         _file = null;
     }
+
+    [DllImport("libc", SetLastError = true)]
+    private static extern int fcntl(SafeFileHandle file, int command, int flags);
 
     private void WriteWhole(FileStream file, ReadOnlySpan<byte> lines)
     {

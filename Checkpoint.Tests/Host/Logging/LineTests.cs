@@ -53,6 +53,36 @@ public sealed class LineTests : IDisposable
         Assert.Equal([false, false], _directory.GetFiles().Select(file => file.UnixFileMode.HasFlag(UnixFileMode.OtherRead)));
     }
 
+    [Fact(DisplayName = "After logrotate's copytruncate the log begins with its next line, and not with zero bytes")]
+    public void Truncated()
+    {
+        var path = Path.Combine(_directory.FullName, "log");
+        using var log = new LogFile(path, 1_000_000);
+        log.Write("first\n"u8);
+        File.Open(path, FileMode.Truncate, FileAccess.Write, FileShare.ReadWrite).Dispose();
+
+        log.Write("second\n"u8);
+
+        Assert.Equal("second\n", File.ReadAllText(path));
+    }
+
+    [Theory(DisplayName = "The next line after the log file was removed or replaced is in a file of its name, without a signal")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Removed(bool isReplaced)
+    {
+        var path = Path.Combine(_directory.FullName, "log");
+        using var log = new LogFile(path, 1_000_000);
+        log.Write("first\n"u8);
+        File.Delete(path);
+        if (isReplaced)
+            File.WriteAllText(path, "");
+
+        log.Write("second\n"u8);
+
+        Assert.Equal("second\n", File.ReadAllText(path));
+    }
+
     [Fact(DisplayName = "Whoever moves the log file away gets a new one after a reopen")]
     public void Reopen()
     {
