@@ -63,6 +63,12 @@ groups:
       - alert: CheckpointChangesMissed
         expr: checkpoint_changes_missed == 1
         annotations: { summary: "A C program at {{ $labels.instance }} has missed callbacks; 'checkpoint status' there names it" }
+      - alert: CheckpointClientsRefused
+        expr: checkpoint_clients_refused == 1
+        annotations: { summary: "{{ $labels.instance }} refuses new clients; its log names the program that has the most" }
+      - alert: CheckpointSocketLost
+        expr: checkpoint_socket_lost == 1
+        annotations: { summary: "No program can connect to the local socket of {{ $labels.instance }}; its log says why" }
       - alert: CheckpointMemory
         expr: checkpoint_memory_used_bytes / checkpoint_memory_limit_bytes > 0.8
         annotations: { summary: "{{ $labels.instance }} will soon refuse growth with NO_RESOURCES" }

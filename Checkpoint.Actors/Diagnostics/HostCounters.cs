@@ -44,6 +44,9 @@ public sealed class HostCounters
     /// <summary><see cref="Clients"/> without the sessions of the host's own Redis server.</summary>
     public int Programs { get; set; }
 
+    /// <summary>The alarm of <c>sessions-max</c>, or null.</summary>
+    public Func<Alarm?> SessionsAlarm { get; set; } = () => null;
+
     /// <summary>The relays that are connected to this host.</summary>
     public IReadOnlyList<SessionProtocol.RelayRow> Relays { get; set; } = [];
 

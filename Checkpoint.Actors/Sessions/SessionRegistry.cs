@@ -27,6 +27,7 @@ public sealed class SessionRegistry : ReceiveActor
     private readonly Dictionary<IActorRef, SessionProtocol.SessionRow> _sessions = [];
     private readonly HashSet<IActorRef> _keepingOpens = [];
     private readonly RollCallTerms _terms;
+    private readonly ClientPlaces _places;
     private readonly Dictionary<HostId, string> _nodeNames;
     private readonly MissingHosts _missing = new();
     private readonly HashSet<IActorRef> _redisSessions = [];
@@ -46,6 +47,8 @@ public sealed class SessionRegistry : ReceiveActor
     {
         (_node, _settings) = (node with { Sessions = Self }, settings);
         _terms = new RollCallTerms(node.Clock);
+        _places = new("checkpoint.sessions.sessions-max", settings.Limits.SessionsMax);
+        node.Counters.SessionsAlarm = () => _places.Alarm;
         _nodeNames = new Dictionary<HostId, string> { [node.Self] = node.NodeName };
 
         Receive<StartLocal>(OnStartLocal);
@@ -142,12 +145,12 @@ public sealed class SessionRegistry : ReceiveActor
             return new(AisStatus.Version, $"protocol version {hello.ProtocolVersion}, this host speaks {SessionProtocol.Version}");
         if (ProfileRules.For(hello.Profile, hello.RequestedVersion) is not { } rules)
             return new(AisStatus.Version, $"AIS version {hello.RequestedVersion} is not supported in profile {hello.Profile}");
-        if (_sessions.Count >= _settings.Limits.SessionsMax)
-            return new(AisStatus.NoResources, $"{_sessions.Count} clients, at most {_settings.Limits.SessionsMax} a host");
 
         if (hello.Relay is not null && RefuseRelay(link) is { } refusal)
             return refusal;
         var id = SessionId.New(isRelayed: hello.Relay is not null);
+        if (TakePlace(id, hello, link) is { } full)
+            return new(AisStatus.NoResources, full);
         welcome = _settings.Limits.Welcome(id, _node.NodeName, _node.Self, hello.Profile, isLocal: link is { IsRemote: false });
         if (hello.Relay is { } relay)
         {
@@ -168,6 +171,13 @@ public sealed class SessionRegistry : ReceiveActor
             _redisSessions.Add(session);
         Count();
         return null;
+    }
+
+    /// <summary>The host's Redis server works for many programs, so each of its sessions counts as a process.</summary>
+    private string? TakePlace(SessionId id, SessionProtocol.Hello hello, IClientLink? link)
+    {
+        var origin = link is null ? "over the network" : link.IsRemote ? $"{link.Address} over TCP" : "on this machine";
+        return _places.Take(id, hello, origin, process: link is { IsRedisServer: true } ? id : null);
     }
 
     private SessionProtocol.Farewell? RefuseRelay(IClientLink? link)
@@ -203,7 +213,11 @@ public sealed class SessionRegistry : ReceiveActor
         }
 
         if (row is not null)
+        {
             _relays.Remove(row.Session);
+            _places.Release(row.Session);
+        }
+
         Count();
         if (_sessions.Count == 0)
             _leaver?.Tell(new Left());

@@ -7,6 +7,8 @@ namespace Checkpoint.Host.Gateway;
 /// <summary>The local socket and the TCP endpoint; checkpoint.reference.conf says why each default.</summary>
 public sealed record GatewayOptions
 {
+    internal const string ClientsMaxKey = "checkpoint.gateway.clients-max";
+
     private const string EndpointKey = "gateway.endpoint";
 
     /// <value>An absolute path.</value>

@@ -13,7 +13,7 @@ namespace Checkpoint.Host.Gateway;
 
 /// <summary>
 /// The Unix socket for the programs of this machine, and the TCP endpoint or the remoting port for those of others.
-/// A client that has said Hello gets a Session (<see cref="GatewayClient"/>), or a Farewell above <c>clients-max</c>.
+/// A client that has said Hello gets a Session (<see cref="GatewayClient"/>), or a Farewell from <see cref="ClientPlaces"/>.
 /// </summary>
 public sealed class GatewayServer : IDisposable
 {
@@ -24,6 +24,7 @@ public sealed class GatewayServer : IDisposable
     private readonly ShownMemory? _shown;
     private readonly TimeProvider _clock;
     private readonly PeerLog _peers;
+    private readonly ClientPlaces _places;
     private readonly Lock _gate = new();
     private readonly HashSet<GatewayClient> _clients = [];
     private volatile bool _isStopping;
@@ -38,6 +39,7 @@ public sealed class GatewayServer : IDisposable
         (_options, _limits, _sessions, _machine, _shown, _clock) = (options, limits, sessions, machine, shown, clock);
         Events = EventLoop.Of(system);
         _peers = new PeerLog(system.Log, clock);
+        _places = new(GatewayOptions.ClientsMaxKey, options.ClientsMax);
     }
 
     /// <summary>Listens. Clients get their Session from <paramref name="sessions"/>, the SessionRegistry.</summary>
@@ -72,14 +74,13 @@ public sealed class GatewayServer : IDisposable
     /// <summary>Reads the clients of this machine.</summary>
     internal EventLoop Events { get; }
 
-    public int ClientCount
-    {
-        get
-        {
-            lock (_gate)
-                return _clients.Count;
-        }
-    }
+    public int ClientCount => _places.Count;
+
+    /// <inheritdoc cref="LocalListener.Alarm"/>
+    internal Alarm? SocketAlarm => _local?.Alarm;
+
+    /// <inheritdoc cref="ClientPlaces.Alarm"/>
+    internal Alarm? ClientsAlarm => _places.Alarm;
 
     /// <summary>No new clients; those that are there are cut off.</summary>
     public void Dispose()
@@ -104,6 +105,7 @@ public sealed class GatewayServer : IDisposable
     {
         lock (_gate)
             _clients.Remove(client);
+        _places.Release(client);
         if (fault is not null)
             _peers.CutOff(peer, fault);
     }
@@ -135,7 +137,7 @@ public sealed class GatewayServer : IDisposable
         else
             _shown.SendWith(stranger.Socket, preamble);
         var client = new GatewayClient(this, stranger, _limits, _machine, _calls, _clock) { KnowsOtherHosts = hello.KnowsOtherHosts };
-        var refusal = SpareDescriptor.HasRoom() ? null : LocalListener.NoDescriptor;
+        var refusal = SpareDescriptor.HasRoomFor(hello) ? null : LocalListener.NoDescriptor;
         lock (_gate)
         {
             if (_isStopping)
@@ -144,10 +146,7 @@ public sealed class GatewayServer : IDisposable
                 return;
             }
 
-            if (_clients.Count >= _options.ClientsMax)
-                refusal = $"{_clients.Count} clients, at most checkpoint.gateway.clients-max {_options.ClientsMax}";
-            else if (hello.Relay is not null && _clients.Count >= _options.ClientsMax - (_options.ClientsMax / 8))
-                refusal = $"{_clients.Count} clients, and the last eighth of checkpoint.gateway.clients-max {_options.ClientsMax} is not for relays";
+            refusal ??= _places.Take(client, hello, stranger.Peer.ToString(), stranger.Peer.Process);
             if (refusal is null)
                 _clients.Add(client);
         }
@@ -158,6 +157,7 @@ public sealed class GatewayServer : IDisposable
             return;
         }
 
+        _peers.CutOff(stranger.Peer, refusal);
         client.Send(new SessionProtocol.Farewell(AisStatus.NoResources, refusal));
         client.Close();
     }

@@ -19,22 +19,20 @@ internal sealed class LocalListener : IDisposable
 
     private const string Forbidden = "neither of the host's user nor of its group";
 
-    private const UnixFileMode DirectoryMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-        | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
-
-    private const UnixFileMode SocketMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
-
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan FileInterval = TimeSpan.FromSeconds(1);
 
     private readonly GatewayOptions _options;
     private readonly Action<Stranger, SessionProtocol.Hello> _greet;
     private readonly PeerLog _peers;
     private readonly TimeProvider _clock;
-    private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly LinkedList<Stranger> _strangers = new();
     private readonly ManualResetEventSlim _stopping = new();
     private readonly SpareDescriptor _spare = new();
     private readonly Thread _thread;
+    private SocketFile _file;
+    private long _fileCheckedAt;
+    private volatile Alarm? _alarm;
 
     /// <param name="greet">Takes the connection over, and must not wait.</param>
     /// <exception cref="IOException">The directory or the socket cannot be made, or something else is at its place.</exception>
@@ -42,26 +40,20 @@ internal sealed class LocalListener : IDisposable
     public LocalListener(GatewayOptions options, Action<Stranger, SessionProtocol.Hello> greet, PeerLog peers, TimeProvider clock)
     {
         (_options, _greet, _peers, _clock) = (options, greet, peers, clock);
-        if (OperatingSystem.IsWindows())
-            throw new PlatformNotSupportedException("the local socket needs the modes and credentials of Unix");
-        var directory = Path.GetDirectoryName(options.SocketPath)!;
-        if (!Directory.Exists(directory))
-            Directory.CreateDirectory(directory, DirectoryMode);
-        ClearPlace(options.SocketPath);
-        _listener.Bind(new UnixDomainSocketEndPoint(options.SocketPath));
-        File.SetUnixFileMode(options.SocketPath, SocketMode);
-        _listener.Listen(512);
+        _file = new(options.SocketPath);
         _thread = new Thread(Run, 256 * 1024) { IsBackground = true, Name = "gateway" };
         _thread.Start();
     }
+
+    /// <summary>Set while the socket's file is gone and cannot be made again.</summary>
+    public Alarm? Alarm => _alarm;
 
     public void Dispose()
     {
         _stopping.Set();
         _thread.Join();
         _stopping.Dispose();
-        _listener.Dispose();
-        File.Delete(_options.SocketPath);
+        _file.Dispose();
         _spare.Dispose();
     }
 
@@ -70,21 +62,22 @@ internal sealed class LocalListener : IDisposable
         List<Socket> ready = [];
         while (!_stopping.IsSet)
         {
+            KeepFile();
             ready.Clear();
-            ready.Add(_listener);
+            ready.Add(_file.Listener);
             foreach (var stranger in _strangers)
                 ready.Add(stranger.Socket);
             try
             {
                 Socket.Select(ready, null, null, LookInterval);
-                if (ready.Contains(_listener))
+                if (ready.Contains(_file.Listener))
                     Accept();
             }
             catch (SocketException e)
             {
                 // Out of file descriptors, or a connection that was gone before it was accepted.
                 _peers.CutOff(default, $"it could not be accepted: {e.Message}");
-                if (!_spare.Refuse(_listener, NoDescriptor))
+                if (!_spare.Refuse(_file.Listener, NoDescriptor))
                     _stopping.Wait(LookInterval);
             }
 
@@ -95,9 +88,40 @@ internal sealed class LocalListener : IDisposable
             stranger.Socket.Dispose();
     }
 
+    /// <summary>Cleaners of temporary files remove sockets. Connected clients do not notice, but no new one would get in.</summary>
+    private void KeepFile()
+    {
+        if (_clock.GetElapsedTime(_fileCheckedAt) < FileInterval)
+            return;
+        _fileCheckedAt = _clock.GetTimestamp();
+        _alarm = _file.IsInPlace ? null : MakeFileAgain();
+    }
+
+    /// <returns>Null if that has worked.</returns>
+    private Alarm? MakeFileAgain()
+    {
+        var path = _options.SocketPath;
+        try
+        {
+            var made = new SocketFile(path);
+            _file.Dispose();
+            _file = made;
+            _peers.Warn($"the socket {path} was removed by another program, and is made again");
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException)
+        {
+            return new(
+                Alarm.SocketLost,
+                $"no program can connect to {path}, because the socket was removed and cannot be made again: {e.Message}",
+                "check what has its place, and that its directory exists and is writable. It then returns without a restart",
+                []);
+        }
+    }
+
     private void Accept()
     {
-        var socket = _listener.Accept();
+        var socket = _file.Listener.Accept();
         try
         {
             var peer = PeerIdentity.Of(socket);
@@ -172,26 +196,5 @@ internal sealed class LocalListener : IDisposable
     {
         _peers.CutOff(stranger.Peer, why);
         stranger.Socket.Dispose();
-    }
-
-    /// <summary>A run that was killed left its socket, at which nobody listens. Whatever else is there is somebody's.</summary>
-    private static void ClearPlace(string path)
-    {
-        if (!File.Exists(path))
-            return;
-        if (!FileKind.IsSocket(path))
-            throw new IOException("it exists and is not a socket");
-        try
-        {
-            using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            probe.Connect(new UnixDomainSocketEndPoint(path));
-        }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
-        {
-            File.Delete(path);
-            return;
-        }
-
-        throw new IOException("another process listens there");
     }
 }

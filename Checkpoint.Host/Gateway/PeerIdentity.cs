@@ -15,6 +15,9 @@ public readonly record struct PeerIdentity(int Pid, uint Uid, uint Gid)
     /// <summary>Of another machine's; null for a process of this one.</summary>
     public IPAddress? Address { get; init; }
 
+    /// <summary>Null for a process of another machine or of another namespace, which has no number here.</summary>
+    public int? Process => Pid == 0 ? null : Pid;
+
     /// <exception cref="SocketException">The kernel does not tell.</exception>
     public static PeerIdentity Of(Socket socket)
     {

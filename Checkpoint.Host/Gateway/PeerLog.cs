@@ -12,6 +12,9 @@ internal sealed class PeerLog(ILoggingAdapter log, TimeProvider clock)
     private readonly Lock _gate = new();
     private readonly Dictionary<PeerIdentity, long> _told = [];
 
+    /// <summary>For what concerns all peers.</summary>
+    public void Warn(string text) => log.Warning("{0}", text);
+
     public void CutOff(PeerIdentity peer, string why)
     {
         lock (_gate)

@@ -27,6 +27,9 @@ internal sealed class SpareDescriptor : IDisposable
         return taken.Count == HostDescriptors;
     }
 
+    /// <summary>The command line may take the last descriptors, because it shows the operator why they are short.</summary>
+    public static bool HasRoomFor(SessionProtocol.Hello hello) => hello.IsCommandLine || HasRoom();
+
     /// <summary>Refuses the connection that waits first, when descriptors have run out.</summary>
     /// <returns>False when there was none to refuse, or no descriptor even for that.</returns>
     public bool Refuse(Socket listener, string why)

@@ -16,15 +16,26 @@ internal sealed class SqlHealth(ActorSystem system, JournalOptions journal, Node
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ServerInterval = TimeSpan.FromSeconds(30);
 
+    private readonly (ulong, ulong)? _file = journal.IsSqlite ? FileKind.IdentityOf(journal.File) : null;
     private long _writtenAt = clock.GetTimestamp();
 
     private bool IsDue => node.Counters.JournalFailure is not null || (journal.IsSqlite
         ? new DriveInfo(Path.GetDirectoryName(journal.File)!).AvailableFreeSpace < FreeBytesMin
         : clock.GetElapsedTime(_writtenAt) >= ServerInterval);
 
+    /// <summary>SQLite goes on writing to a file that has no name any more.</summary>
+    private Alarm Removed => new(
+        Alarm.JournalDegraded,
+        $"the journal {journal.File} was removed or replaced, so no host that starts will find what the running ones write to it",
+        "stop no host. If the file was moved, move it back. Otherwise save the content with 'checkpoint export' first, "
+        + "and then start a new cluster and import it",
+        []);
+
     /// <returns>Null if nothing is wrong.</returns>
     public async Task<Alarm?> CheckAsync()
     {
+        if (journal.IsSqlite && !FileKind.IsStill(journal.File, _file))
+            return Removed;
         if (!IsDue)
             return null;
         _writtenAt = clock.GetTimestamp();

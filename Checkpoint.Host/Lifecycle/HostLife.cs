@@ -76,7 +76,8 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
             system.Log.Warning("{0} is lowered from its default {1} to {2}: {3}", limit.Key, limit.Configured, limit.Effective, limit.Bound);
         var shutdown = CoordinatedShutdown.Get(system);
         var times = new LeaveTimes(shutdown, clock);
-        using var readiness = new Readiness(directory, () => _state.Node?.Services.Machine?.IsServing() == true, system.Log, clock);
+        using var readiness = new Readiness(
+            directory, () => _state.Node?.Services.Machine?.IsServing() == true && _state.SocketAlarm() is null, system.Log, clock);
         using var departures = new DeparturesFile(directory.DeparturesFile, system.Log, clock);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "withdraw-ready", () =>
         {

@@ -366,8 +366,10 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
             gateway = GatewayServer.Start(
                 _options.Gateway, configuration.Node.Sessions, node.Services.Sessions, node.Services.Machine, clock, node.System, shown, endpoint.Sockets,
                 node.Services.Counters.Calls);
+            state.SocketAlarm = () => gateway.SocketAlarm;
             state.Opened();
             _gateway = gateway;
+            _ = LocalAlarmWatch.RunAsync(node, gateway, new(_options.SecretFile), clock);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or System.Net.Sockets.SocketException)
         {

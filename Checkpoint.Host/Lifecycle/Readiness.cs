@@ -51,9 +51,7 @@ public sealed class Readiness(DataDirectory directory, Func<bool> serves, ILoggi
         try
         {
             _misses = serves() ? 0 : Math.Min(_misses + 1, MissesMax);
-            var isReady = _misses < MissesMax;
-            if (isReady != _saysReady)
-                TrySay(line, isReady);
+            TrySay(line, isReady: _misses < MissesMax);
         }
         finally
         {
@@ -65,10 +63,11 @@ public sealed class Readiness(DataDirectory directory, Func<bool> serves, ILoggi
     {
         try
         {
-            if (isReady)
-                directory.AnnounceReady(line);
-            else
+            directory.Retake();
+            if (!isReady)
                 directory.SuspendReady();
+            else if (!_saysReady || !File.Exists(directory.ReadyFile))
+                directory.AnnounceReady(line);
             (_saysReady, _hasWarned) = (isReady, false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

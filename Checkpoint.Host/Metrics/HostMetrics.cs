@@ -86,6 +86,8 @@ public static class HostMetrics
             "The highest share of its MaxSections that a checkpoint uses, without caches and full ones.", agent => agent.SectionsFill),
         OfAlarms("checkpoint_limit_reached", "1 while a limit of a checkpoint has refused writes in the last minute."),
         OfAlarms("checkpoint_changes_missed", "1 while a C program's own copy of a checkpoint may lack changes."),
+        OfAlarms("checkpoint_clients_refused", "1 after a limit on clients has refused one, until some have left."),
+        OfAlarms("checkpoint_socket_lost", "1 while the local socket is removed and cannot be made again."),
         OfAlarms("checkpoint_certificate_expiring", "1 while a certificate of a host of the view is due for renewal, or has expired."),
         OfAlarms("checkpoint_clocks_differ", "1 while the clock of another host is more than a second from this host's."),
         OfAlarms("checkpoint_users_differ", "1 while two hosts have different Redis users."),

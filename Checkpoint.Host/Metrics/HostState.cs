@@ -42,6 +42,9 @@ public sealed class HostState(TimeProvider clock) : IServiceState
 
     public TimeProvider Clock => clock;
 
+    /// <summary>Why no program can connect to the local socket, or null.</summary>
+    public Func<Alarm?> SocketAlarm { get; set; } = () => null;
+
     /// <summary>The start reads its store or waits for others, which has no time limit.</summary>
     public bool AwaitsStores { get; set; }
 
@@ -120,6 +123,8 @@ public sealed class HostState(TimeProvider clock) : IServiceState
             return WhyNotServing(agent);
         if (!_isOpen)
             return "its gateway is not open yet";
+        if (SocketAlarm() is { } lost)
+            return lost.What;
         var own = agent.Hosts.Rows.First(row => row.Host == node.Services.Self);
         return node.Filled.IsCompleted ? null : $"it does not hold every checkpoint yet ({own.Text})";
     }

@@ -37,9 +37,10 @@ internal static class MirrorLife
         var connector = common.Connector(Warn);
         var hosts = new HostFinder(common, connector, clock);
         var follower = new MirrorFollower(options, machine, store.Contents!.Metadata.Id, files, hosts, () => connector.InUse, log, clock);
-        var pages = new MirrorPages(follower, machine, connector);
         using var socket = HostClientProcess.Open(
             $"gateway.socket {common.Gateway.SocketPath}", () => new MirrorSocket(common, () => new(common.Name, machine, follower, hosts), log, clock));
+        using var alarms = HostClientProcess.LogAlarms(socket.Alarms, log, clock);
+        var pages = new MirrorPages(follower, machine, connector, socket);
         using var http = common.Http.Endpoint is { } endpoint
             ? HostClientProcess.Open(
                 $"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, common.Http.Readers, pages.Answer, clock))
@@ -48,7 +49,7 @@ internal static class MirrorLife
             log.Info("metrics and probes are at http://{0}", http.Address);
 
         using var manager = ServiceManager.Of(Environment.GetEnvironmentVariable, pages, clock, Warn);
-        using var readiness = new Readiness(directory, () => true, log, clock);
+        using var readiness = new Readiness(directory, () => socket.WhyClosed is null, log, clock);
         var line = $"ready mirror={common.Name} pid={Environment.ProcessId} socket={common.Gateway.SocketPath}";
         readiness.Announce(line);
         StandardLines.Output.Write(LineFormat.Ready(line, common.Name, clock.GetUtcNow(), StandardLines.Output.Format), urgent: true);

@@ -7,7 +7,8 @@ using Checkpoint.Host.Relay;
 namespace Checkpoint.Host.Mirror;
 
 /// <summary>A mirror's probes and metrics, and what its service manager is told.</summary>
-internal sealed class MirrorPages(MirrorFollower follower, MirrorMachine machine, HostConnector connector) : IServiceState
+internal sealed class MirrorPages(MirrorFollower follower, MirrorMachine machine, HostConnector connector, MirrorSocket socket)
+    : IServiceState
 {
     private readonly Metric[] _metrics =
     [
@@ -23,6 +24,7 @@ internal sealed class MirrorPages(MirrorFollower follower, MirrorMachine machine
         HostClientMetrics.Of(
             "checkpoint_mirror_kept_files", MetricKind.Gauge, "Exports of lost checkpoints.", () => follower.Status.KeptFiles.Count),
         HostClientMetrics.ExpiryOf(connector),
+        .. HostClientMetrics.OfSocket(socket.Alarms),
     ];
 
     public bool WaitsForOthers => true;
@@ -30,7 +32,7 @@ internal sealed class MirrorPages(MirrorFollower follower, MirrorMachine machine
     /// <summary>A restart repairs nothing that a mirror can wait for.</summary>
     public string? WhyNotLive() => null;
 
-    public string? WhyNotReady() => follower.Report is { IsBehind: false, IsPromoted: false } ? null : Summary();
+    public string? WhyNotReady() => socket.WhyClosed ?? (follower.Report is { IsBehind: false, IsPromoted: false } ? null : Summary());
 
     public string Summary() => follower.Report.Summary;
 

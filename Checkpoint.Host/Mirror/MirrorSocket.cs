@@ -1,4 +1,5 @@
 using Akka.Event;
+using Checkpoint.Actors.Sessions;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Relay;
 using Checkpoint.Protocol;
@@ -22,7 +23,7 @@ internal sealed class MirrorSocket : IDisposable
     private readonly TimeProvider _clock;
     private readonly PeerLog _peers;
     private readonly LocalListener _listener;
-    private int _clients;
+    private readonly ClientPlaces _places;
 
     public MirrorSocket(HostClientOptions options, Func<MirrorCalls> newCalls, ILoggingAdapter log, TimeProvider clock)
     {
@@ -30,18 +31,24 @@ internal sealed class MirrorSocket : IDisposable
         _newCalls = newCalls;
         _clock = clock;
         _peers = new(log, clock);
+        _places = new(GatewayOptions.ClientsMaxKey, options.Gateway.ClientsMax);
         _listener = new(options.Gateway, Greet, _peers, clock);
     }
+
+    /// <summary>Why no command can connect, or null.</summary>
+    public string? WhyClosed => _listener.Alarm?.What;
+
+    public List<Alarm> Alarms() => [.. new[] { _places.Alarm, _listener.Alarm }.OfType<Alarm>()];
 
     public void Dispose() => _listener.Dispose();
 
     private void Greet(Stranger client, Hello hello)
     {
-        var count = Interlocked.Increment(ref _clients);
-        var isStarted = count <= _options.Gateway.ClientsMax && RelayServer.TryStart(() => Serve(client, hello));
+        var full = _places.Take(client, hello, client.Peer.ToString(), client.Peer.Process);
+        var isStarted = full is null && RelayServer.TryStart(() => Serve(client, hello));
         if (isStarted)
             return;
-        var refusal = new Farewell(AisStatus.NoResources, $"the mirror {_options.Name} has no room for another client");
+        var refusal = new Farewell(AisStatus.NoResources, $"mirror {_options.Name}: {full ?? "no thread is left for another client"}");
         _peers.CutOff(client.Peer, refusal.Reason);
         client.Connection.WritePromptly([.. GatewayFrame.Preamble(SessionProtocol.Version), .. HostConnection.FrameOf(refusal)]);
         End(client);
@@ -49,7 +56,7 @@ internal sealed class MirrorSocket : IDisposable
 
     private void End(Stranger client)
     {
-        Interlocked.Decrement(ref _clients);
+        _places.Release(client);
         client.Connection.Dispose();
     }
 

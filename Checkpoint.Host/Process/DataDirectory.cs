@@ -1,4 +1,5 @@
 using System.Globalization;
+using Checkpoint.Host.Configuration;
 
 namespace Checkpoint.Host.Lifecycle;
 
@@ -29,13 +30,15 @@ public sealed class DataDirectory : IDisposable
     private const string DeparturesName = "departures";
 
     private readonly Lock _gate = new();
-    private readonly FileStream _lock;
+    private FileStream _lock;
+    private (ulong, ulong)? _lockIdentity;
     private bool _isWithdrawn;
 
     private DataDirectory(string path, FileStream @lock)
     {
         Path = path;
         _lock = @lock;
+        _lockIdentity = FileKind.IdentityOf(@lock.Name);
     }
 
     /// <summary>Names that nothing else in the directory may have.</summary>
@@ -86,8 +89,7 @@ public sealed class DataDirectory : IDisposable
         {
             try
             {
-                Directory.CreateDirectory(path, Private);
-                taken = new FileStream(System.IO.Path.Combine(path, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+                taken = TakeLock(path);
                 break;
             }
             catch (IOException) when (clock.GetElapsedTime(begun) < LockPatience)
@@ -105,13 +107,36 @@ public sealed class DataDirectory : IDisposable
         {
             File.Delete(directory.ReadyFile); // Of a run that was killed.
             File.Delete(directory.NotServingFile);
-            File.WriteAllText(directory.PidFile, Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n");
+            directory.WritePid();
             return directory;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             directory.Dispose();
             throw new StartFailedException($"checkpoint.data-directory {path} cannot be written: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Makes the lock and the pid again if they were removed, because without the lock a second host could start here.</summary>
+    /// <exception cref="IOException">They cannot be made, or another process has taken the directory.</exception>
+    /// <exception cref="UnauthorizedAccessException">They cannot be made.</exception>
+    public void Retake()
+    {
+        lock (_gate)
+        {
+            if (_isWithdrawn)
+                return;
+            var isLockLost = !FileKind.IsStill(_lock.Name, _lockIdentity);
+            if (isLockLost)
+            {
+                _lock.Dispose();
+                _lockIdentity = null;
+                _lock = TakeLock(Path);
+                _lockIdentity = FileKind.IdentityOf(_lock.Name);
+            }
+
+            if (isLockLost || !File.Exists(PidFile))
+                WritePid();
         }
     }
 
@@ -177,4 +202,12 @@ public sealed class DataDirectory : IDisposable
 
         _lock.Dispose();
     }
+
+    private static FileStream TakeLock(string path)
+    {
+        Directory.CreateDirectory(path, Private);
+        return new FileStream(System.IO.Path.Combine(path, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+    }
+
+    private void WritePid() => File.WriteAllText(PidFile, Environment.ProcessId.ToString(CultureInfo.InvariantCulture) + "\n");
 }

@@ -1,14 +1,31 @@
 using System.Net.Sockets;
 using Akka.Event;
+using Checkpoint.Actors.Replication;
 using Checkpoint.Host.Http;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Logging;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Relay;
 
 /// <summary>What the processes of a relay and of a mirror share.</summary>
 internal static class HostClientProcess
 {
+    private static readonly TimeSpan AlarmInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Logs the beginning and the end of each alarm, until the result is disposed of.</summary>
+    public static ITimer LogAlarms(Func<List<Alarm>> alarms, ILoggingAdapter log, TimeProvider clock)
+    {
+        var alarmLog = new AlarmLog(text => log.Warning("{0}", text), text => log.Info("{0}", text));
+        return clock.CreateTimer(_ => Update(), null, AlarmInterval, AlarmInterval);
+
+        void Update()
+        {
+            lock (alarmLog)
+                alarmLog.Update(alarms());
+        }
+    }
+
     public static Task<string> OrderToStopAsync(HostOrders orders, LineLog lines, ILoggingAdapter log)
     {
         var order = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -18,6 +18,9 @@ public sealed class LastRun(string directory, string boot)
     private const int WorkingDirectory = -100; // AT_FDCWD
     private const uint InodeOnly = 0x100; // STATX_INO
 
+    /// <summary>False if another program has removed the record.</summary>
+    public bool Exists => File.Exists(RunFile) && File.Exists(OriginFile);
+
     private string RunFile => Path.Combine(directory, "relay-run");
 
     /// <summary>A file of its own, because a relay of 0.9 accepts nothing but the number in the other.</summary>

@@ -24,6 +24,7 @@ internal static class RelayLife
             Warn(warning);
         var connector = options.Connector(Warn);
         using var relay = Open($"gateway.socket {options.Gateway.SocketPath}", () => new RelayServer(options, connector, log, clock));
+        using var alarms = LogAlarms(relay.Alarms, log, clock);
         using var http = options.Http.Endpoint is { } endpoint
             ? Open($"http.endpoint {endpoint}", () => new HttpEndpoint(endpoint, options.Http.Readers, new RelayPages(relay).Answer, clock))
             : null;

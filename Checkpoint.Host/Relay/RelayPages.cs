@@ -17,6 +17,7 @@ internal sealed class RelayPages(RelayServer relay)
         Of("checkpoint_relay_certificate_refused", MetricKind.Gauge, "1 while the hosts refuse the renewed certificate.",
             () => relay.Connector.IsRenewalRefused ? 1 : 0),
         ExpiryOf(relay.Connector),
+        .. OfSocket(relay.Alarms),
     ];
 
     public HttpAnswer Answer(HttpRequest request) => request.Path switch

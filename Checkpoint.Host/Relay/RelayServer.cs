@@ -1,4 +1,5 @@
 using Akka.Event;
+using Checkpoint.Actors.Sessions;
 using Checkpoint.Host.Gateway;
 using Checkpoint.Host.Lifecycle;
 using Checkpoint.Host.Metrics;
@@ -29,8 +30,8 @@ internal sealed class RelayServer : IServiceState, IDisposable
     private readonly HandshakeTurns _handshakes = new();
     private readonly HashSet<RelayedSession> _sessions = [];
     private readonly Lock _recording = new();
+    private readonly ClientPlaces _places;
     private bool _isRecorded;
-    private int _clients;
     private int _hasAdvised;
 
     /// <summary>How many sessions were lost, less those that have since begun without a queue. Guarded by <see cref="_sessions"/>.</summary>
@@ -43,6 +44,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
     {
         (_options, Connector, _clock, _old, _peers) = (options, connector, clock, new(clock), new(log, clock));
         _log = log;
+        _places = new(GatewayOptions.ClientsMaxKey, options.Gateway.ClientsMax);
         _relay = options.NewRun();
         _lastRun = LastRun.In(options.DataDirectory);
         if (_lastRun.Read() is { } run)
@@ -60,7 +62,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
 
     public KnownHosts Hosts { get; }
 
-    public int Clients => Volatile.Read(ref _clients);
+    public int Clients => _places.Count;
 
     public long SessionsStarted => Volatile.Read(ref _started);
 
@@ -71,7 +73,10 @@ internal sealed class RelayServer : IServiceState, IDisposable
     /// <summary>A restart repairs nothing that a relay can wait for.</summary>
     public string? WhyNotLive() => null;
 
-    public string? WhyNotReady() => Hosts.Refusal?.Reason ?? (_old.Wait(OldSessions.AnyProcess, TimeSpan.Zero) ? RecordRun() : Unconfirmed);
+    public string? WhyNotReady() =>
+        _listener.Alarm?.What ?? Hosts.Refusal?.Reason ?? (_old.Wait(OldSessions.AnyProcess, TimeSpan.Zero) ? RecordRun() : Unconfirmed);
+
+    public List<Alarm> Alarms() => [.. new[] { _places.Alarm, _listener.Alarm }.OfType<Alarm>()];
 
     public string Summary() => $"relaying {Clients} clients{(_options.IsMember ? " as a member" : "")}; {Hosts.Routes.Count} hosts serve"
         + (Connector.IsRenewalRefused ? "; they refuse the renewed certificate" : "");
@@ -103,7 +108,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
         {
             try
             {
-                if (!_isRecorded)
+                if (!_isRecorded || !_lastRun.Exists)
                     _lastRun.Write(_relay.Run);
                 _isRecorded = true;
                 return null;
@@ -117,9 +122,8 @@ internal sealed class RelayServer : IServiceState, IDisposable
 
     private void Greet(Stranger client, Hello hello)
     {
-        var most = _options.Gateway.ClientsMax;
-        var refusal = Interlocked.Increment(ref _clients) > most ? $"{most} clients, at most checkpoint.gateway.clients-max {most}"
-            : !SpareDescriptor.HasRoom() ? "no descriptor is left for another client"
+        var refusal = _places.Take(client, hello, client.Peer.ToString(), client.Peer.Process) is { } full ? full
+            : !SpareDescriptor.HasRoomFor(hello) ? "no descriptor is left for another client"
             : !TryStart(() => End(client, Serve(client, hello))) ? "no thread is left for another client"
             : null;
         if (refusal is not null)
@@ -128,7 +132,7 @@ internal sealed class RelayServer : IServiceState, IDisposable
 
     private void End(Stranger client, Farewell? refusal)
     {
-        Interlocked.Decrement(ref _clients);
+        _places.Release(client);
         if (refusal is not null)
         {
             Interlocked.Increment(ref _refused);

@@ -171,6 +171,7 @@ public sealed partial class ReplicaAgent : UntypedActor
                 Step(new MachineInput.ViewAppended(appended.Number, appended.Won, Newest(appended.Kept)) { Kept = Views(appended.Kept) });
                 break;
             case MachineInput.Yield or MachineInput.ShardStarted or MachineInput.JournalHealth or MachineInput.Drained or MachineInput.Credentials:
+            case MachineInput.LocalAlarms:
                 Step((MachineInput)message);
                 break;
             case ViewJournalProtocol.Away away:

@@ -71,6 +71,9 @@ public abstract record MachineInput
     /// <summary>What is wrong with the servers that decide the views; null if nothing is. The machine only reports it.</summary>
     public sealed record JournalHealth(Alarm? Alarm) : MachineInput;
 
+    /// <summary>What is wrong with this host's clients and files. The machine only reports it.</summary>
+    public sealed record LocalAlarms(IReadOnlyList<Alarm> Alarms) : MachineInput;
+
     /// <summary>This host's certificates and Redis users, as in <see cref="HostMessage.Credentials"/>.</summary>
     public sealed record Credentials(long RenewAt, long ExpiresAt, ulong Users) : MachineInput
     {

@@ -17,6 +17,7 @@ public sealed partial class HostMachine
     private readonly MissedChangesAlarms _missedChanges;
     private readonly CredentialAlarms _credentials;
     private readonly AlarmLog _alarmLog;
+    private IReadOnlyList<Alarm> _localAlarms = [];
     private long? _periodAt;
 
     internal bool IsOnProbation => _probation.IsOn;
@@ -34,6 +35,7 @@ public sealed partial class HostMachine
         .. _probationPeers.Alarms,
         .. _limitRefusals.Alarms,
         .. _missedChanges.Alarms,
+        .. _localAlarms,
         .. _credentials.Alarms(),
         .. MirrorReports().SelectMany(report => report.AlarmsAtHosts),
     ];

@@ -380,6 +380,9 @@ public sealed partial class HostMachine
             case MachineInput.JournalHealth health:
                 _journalAlarm = health.Alarm;
                 break;
+            case MachineInput.LocalAlarms local:
+                _localAlarms = local.Alarms;
+                break;
             case MachineInput.Credentials credentials:
                 _credentials.OnOwn(credentials);
                 break;

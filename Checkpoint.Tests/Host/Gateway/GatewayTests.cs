@@ -52,6 +52,17 @@ public sealed class GatewayTests : GatewayFixture
         void Start() => GatewayServer.Start(Options, SessionOptions.Defaults, Registry, null, TimeProvider.System, Sys).Dispose();
     }
 
+    [Fact(DisplayName = "A gateway that ends leaves a file alone that has taken the place of its socket")]
+    public void Replaced_socket()
+    {
+        File.WriteAllText($"{Options.SocketPath}.other", "somebody's");
+        File.Move($"{Options.SocketPath}.other", Options.SocketPath, overwrite: true);
+
+        Server.Dispose();
+
+        Assert.Equal("somebody's", File.ReadAllText(Options.SocketPath));
+    }
+
     [NeedsFact(NeedsFactAttribute.Root, "setpriv",
         DisplayName = "Where the modes let everybody connect, who is neither the host's user nor in its group is told so, and not to try again")]
     public async Task Turned_away()

@@ -29,6 +29,34 @@ public sealed class ReadinessTests : IDisposable
         Assert.Empty(After(1, serves: true));
     }
 
+    [Fact(DisplayName = "The lock, the pid and the file ready come back after their directory was removed")]
+    public async Task Removed()
+    {
+        using var directory = await DataDirectory.TakeAsync(_directory.FullName, _clock);
+        using var readiness = new Readiness(directory, () => _serves, NoLogger.Instance, _clock);
+        readiness.Announce("ready node=n");
+
+        _directory.Delete(recursive: true);
+
+        Assert.Equal(["ready"], After(1, serves: true));
+        Assert.True(DataDirectory.IsTaken(directory.Path));
+        Assert.Equal($"{Environment.ProcessId}\n", await File.ReadAllTextAsync(directory.PidFile));
+    }
+
+    [Fact(DisplayName = "A process whose lock was removed writes no file while another one has taken the directory")]
+    public async Task Taken_over()
+    {
+        using var directory = await DataDirectory.TakeAsync(_directory.FullName, _clock);
+        using var readiness = new Readiness(directory, () => _serves, NoLogger.Instance, _clock);
+        readiness.Announce("ready node=n");
+        _directory.Delete(recursive: true);
+
+        using (await DataDirectory.TakeAsync(_directory.FullName, _clock))
+            Assert.Empty(After(1, serves: true));
+
+        Assert.Equal(["ready"], After(1, serves: true));
+    }
+
     private List<string> After(int seconds, bool serves)
     {
         _serves = serves;

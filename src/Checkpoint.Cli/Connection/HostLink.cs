@@ -10,6 +10,9 @@ namespace Checkpoint.Cli.Connection;
 /// </summary>
 public sealed class HostLink : IAsyncDisposable
 {
+    /// <summary>Any other command would be refused too.</summary>
+    private const string NoPlaceAdvice = "end a program that has many clients there; the host's log says more";
+
     /// <summary>A host that listens but hangs must not make the next candidate wait long. The last one has all the time that there is.</summary>
     private static readonly TimeSpan HandshakeMax = TimeSpan.FromSeconds(2);
 
@@ -80,7 +83,8 @@ public sealed class HostLink : IAsyncDisposable
             try
             {
                 // An operator meets checkpoints of every program: as B.1, any name can be opened.
-                var hello = new SessionProtocol.Hello(SessionProtocol.Version, $"checkpoint-cli {Environment.ProcessId}", AisVersion.B11, profile);
+                var name = $"{SessionProtocol.Hello.CommandLine}{Environment.ProcessId}";
+                var hello = new SessionProtocol.Hello(SessionProtocol.Version, name, AisVersion.B11, profile);
                 return new HostLink(await place.GreetAsync(hello, patience, clock, cancel), place, start, budget, clock);
             }
             catch (GatewayRefusedException other) when (other.Status == AisStatus.Version)
@@ -91,7 +95,8 @@ public sealed class HostLink : IAsyncDisposable
             {
                 // Scripts that watch a host tell by it one that has all its clients from one that is gone.
                 var exitCode = refused.Status == AisStatus.Access ? ExitCode.NotPermitted : ExitCode.Of(refused.Status);
-                throw new CliFailure(exitCode, $"{place.Name}: the host refuses: {refused.Message}", StatusText.Advice(refused.Status), refused.Status);
+                var advice = refused.Status == AisStatus.NoResources ? NoPlaceAdvice : StatusText.Advice(refused.Status);
+                throw new CliFailure(exitCode, $"{place.Name}: the host refuses: {refused.Message}", advice, refused.Status);
             }
             catch (HostAwayException away)
             {

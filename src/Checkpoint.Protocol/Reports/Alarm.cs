@@ -102,6 +102,15 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>A C program that tracks a checkpoint has missed callbacks, so its own copy may be wrong. The host serves.</summary>
     internal const string ChangesMissed = "changes-missed";
 
+    /// <summary>A limit on clients has refused one, and few have left since. The host serves.</summary>
+    internal const string ClientsRefused = "clients-refused";
+
+    /// <summary>The local socket was removed, and cannot be made again. The host serves all other clients, but is not ready.</summary>
+    internal const string SocketLost = "socket-lost";
+
+    /// <summary>The secret's file is not what the host has read at its start. The host serves.</summary>
+    internal const string SecretChanged = "secret-changed";
+
     /// <summary>The kinds with which the cluster serves, but stopping a machine would do harm.</summary>
     internal static IReadOnlyList<string> Dangers { get; } =
         [.. AlarmKind.All.Where(kind => kind.Effects.HasFlag(AlarmEffects.Danger)).Select(kind => kind.Name)];

@@ -24,8 +24,13 @@ public static class SessionProtocol
     public sealed record Hello(
         ushort ProtocolVersion, string ClientName, AisVersion RequestedVersion, Profile Profile, bool KnowsOtherHosts = false) : IMessage
     {
+        /// <summary>How the client name of the command line begins. Hosts keep places for it.</summary>
+        internal const string CommandLine = "checkpoint-cli ";
+
         /// <summary>Set by a relay.</summary>
         public RelayHello? Relay { get; init; }
+
+        internal bool IsCommandLine => ClientName.StartsWith(CommandLine, StringComparison.Ordinal);
     }
 
     /// <param name="Name">The relay's <c>node-name</c>.</param>

@@ -5,7 +5,10 @@ public sealed partial class LimitTrial(TrialOptions options) : StagedTrial(optio
 {
     private const int CheckpointsMax = 100_000;
     private const int HandlesMax = 50_000;
-    private const int ClientsMax = 512;
+
+    /// <summary>What one process may have of the 512 places.</summary>
+    private const int ClientsMax = 384;
+
     private const int OpenersMax = 8_192;
     private const int IterationsMax = 1_000;
     private const int OwnedCheckpointsMax = 1_024;

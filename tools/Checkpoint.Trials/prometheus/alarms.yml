@@ -343,6 +343,21 @@ tests:
         exp_samples:
           - { labels: '{alertname="CheckpointChangesMissed"}', value: 1 }
 
+  - name: A host refuses clients, and has lost its socket
+    interval: 15s
+    input_series:
+      - { series: 'up{job="checkpoint", instance="a"}', values: "1x40" }
+      - { series: 'checkpoint_view_hosts{job="checkpoint", instance="a"}', values: "3x40" }
+      - { series: 'checkpoint_clients_refused{job="checkpoint", instance="a"}', values: "0x3 1x36" }
+      - { series: 'checkpoint_socket_lost{job="checkpoint", instance="a"}', values: "0x3 1x36" }
+    promql_expr_test:
+      - { expr: "ALERTS", eval_time: 30s, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="CheckpointClientsRefused"}', value: 1 }
+          - { labels: '{alertname="CheckpointSocketLost"}', value: 1 }
+
   - name: Two hosts report that commits wait for a slow third one, and each alert fires once
     interval: 15s
     input_series:
