@@ -17,6 +17,7 @@ internal static class Needs
         [History] = null,
         ["dotnet"] = null,
         ["helm or micromamba"] = null,
+        ["kubectl or micromamba"] = null,
         [PostgreSql] = "postgresql",
         [Jemalloc] = "libjemalloc2",
         [Hiredis] = "libhiredis-dev",

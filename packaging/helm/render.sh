@@ -23,22 +23,12 @@ render() { # heading, options of Helm
   template --no-hooks "${@:2}" | sed '/^# Source: /d; /^$/d'
 }
 
-# The other manifest has the journal too, and Kustomize refuses an object that comes twice.
+# The other manifest has the journal too, and Kustomize refuses a name that comes twice. It compares the names before it decodes them.
 render_journal() {
-  local journal
-  journal=$(render "Only the journal of kubernetes.yaml." --set protectJournal=true --show-only templates/journal.yaml)
-  sed '/^---$/q' <<<"$journal"
-  cat <<'END'
-# kubectl applies only the items of this object. Kustomize skips it, and takes the journal from kubernetes.yaml.
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: checkpoint-journal-items
-  annotations:
-    config.kubernetes.io/local-config: "true"
-items:
-END
-  sed '1,/^---$/d; s/^/    /; s/^    apiVersion/  - apiVersion/; s/^    # The hosts/  # The hosts/' <<<"$journal"
+  local name=checkpoint-views
+  local why="# This is $name in base64, so that a kustomization can have this file alone, or together with kubernetes.yaml."
+  render "Only the journal of kubernetes.yaml." --set protectJournal=true --show-only templates/journal.yaml |
+    sed "s|^  name: $name\$|  $why\n  name: !!binary $(printf %s "$name" | base64)|"
 }
 
 update() { # file, the command that prints it
