@@ -39,6 +39,26 @@ public sealed class RaiseCommandTests(ExportHost host) : IAsyncLifetime
         Assert.Equal(1024, json.RootElement.GetProperty("Size").GetInt32());
     }
 
+    [Theory(DisplayName = "An id size above the largest is taken for the largest, and the other limits are raised with it")]
+    [InlineData("64KiB", "^$")]
+    [InlineData("8GiB", "a section id has at most 65535 bytes")]
+    public async Task Largest_id(string size, string warning)
+    {
+        var raised = await host.OkAsync("raise", "x", "--max-section-id-size", size, "--max-sections", "3");
+
+        Assert.Equal("x takes 3 sections of 1048576 bytes, with ids of 65535 bytes\n", raised.Out);
+        Assert.Matches(warning, raised.Error);
+        await host.OkAsync("put", "x", new string('i', 65_535), "2");
+    }
+
+    [Fact(DisplayName = "put takes an id size of 64KiB too, and raise then has nothing to warn of")]
+    public async Task Largest_id_at_creation()
+    {
+        await host.OkAsync("put", "y", new string('i', 65_535), "1", "--max-section-id-size", "64KiB");
+
+        Assert.Equal("", (await host.OkAsync("raise", "y", "--max-section-id-size", "64KiB")).Error);
+    }
+
     [Fact(DisplayName = "An export with raised limits has version 4, and after its import a B.01 program opens with either attributes")]
     public async Task Export()
     {

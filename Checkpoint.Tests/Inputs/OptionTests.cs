@@ -10,7 +10,6 @@ public sealed class OptionTests
     [Theory(DisplayName = "An option says which values it takes")]
     [InlineData("raise c --max-sections 1e6", "'1e6' is not a number from 0 to 4294967295")]
     [InlineData("raise c --max-sections -1", "'-1' is not a number from 0 to 4294967295")]
-    [InlineData("raise c --max-section-id-size 8GiB", "a section id has at most 65535 bytes")]
     [InlineData("cluster init d a b c --redis-user u --redis-port 6379.0", "'6379.0' is not a number")]
     [InlineData("cluster init d a b c --set checkpoint.store.level", "--set takes KEY=VALUE")]
     [InlineData("migrate rediss://127.0.0.1:1 c --redis-authority ", "the name of a file for TLS with Redis is empty")]

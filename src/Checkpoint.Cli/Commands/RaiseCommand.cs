@@ -9,6 +9,9 @@ namespace Checkpoint.Cli.Commands;
 /// <summary>Raises the limits of a checkpoint while programs use it.</summary>
 public static class RaiseCommand
 {
+    /// <summary>People write the longest id as 64KiB, which is one byte more.</summary>
+    private const int RoundIdSizeMax = 64 << 10;
+
     public static Command Build(CommandTree tree)
     {
         var name = Values.Name();
@@ -38,12 +41,10 @@ public static class RaiseCommand
     {
         if (wanted == new CheckpointLimits())
             throw new CliFailure(ExitCode.Usage, "raise got no limit above 0", "name one, such as --max-sections 1000000");
-        if (wanted.MaxSectionIdSize > SectionId.LengthMaxBytes)
-            throw new CliFailure(
-                ExitCode.Usage, $"--max-section-id-size is too high: a section id has at most {SectionId.LengthMaxBytes} bytes");
+        var taken = wanted with { MaxSectionIdSize = Math.Min(wanted.MaxSectionIdSize, SectionId.LengthMaxBytes) };
         await using var link = await invocation.ConnectAsync(cancel);
         var opened = await link.VisitAsync(name, OpenFlags.Write, cancel);
-        await link.CallAsync(_ => opened.RaiseLimitsAsync(wanted, cancel), cancel);
+        await link.CallAsync(_ => opened.RaiseLimitsAsync(taken, cancel), cancel);
         var detail = await link.CallAsync(client => client.ShowAsync(name, cancel), cancel);
         await link.CloseAsync(opened, cancel);
 
@@ -54,6 +55,8 @@ public static class RaiseCommand
             .ToList();
         if (wanted.MaxSectionSize > RedisKeys.ValueMaxBytes)
             warnings.Add($"the service takes no section above {SizeText.Of(RedisKeys.ValueMaxBytes)}, whatever the checkpoint allows");
+        if (wanted.MaxSectionIdSize > RoundIdSizeMax)
+            warnings.Add($"a section id has at most {SectionId.LengthMaxBytes} bytes, so --max-section-id-size is taken for that");
         FailureReport.Warn(invocation.Terminal, warnings, invocation.Json);
         Report(invocation, name, present);
     }
