@@ -13,14 +13,18 @@ public sealed record CliRun(int ExitCode, byte[] Bytes, string Error)
     public static Task<CliRun> OfAsync(TimeProvider clock, params string[] arguments) =>
         OfAsync(arguments, "", CancellationToken.None, clock: clock);
 
-    public static async Task<CliRun> OfAsync(
+    public static Task<CliRun> OfAsync(
         string[] arguments, string input, CancellationToken cancel, Dictionary<string, string>? environment = null, TimeProvider? clock = null,
-        StringWriter? error = null)
+        StringWriter? error = null) => OfAsync(arguments, Encoding.UTF8.GetBytes(input), cancel, environment, clock, error);
+
+    public static async Task<CliRun> OfAsync(
+        string[] arguments, byte[] input, CancellationToken cancel, Dictionary<string, string>? environment = null,
+        TimeProvider? clock = null, StringWriter? error = null)
     {
         var output = new MemoryStream();
         error ??= new StringWriter { NewLine = "\n" };
         var terminal = new Terminal(
-            output, error, new MemoryStream(Encoding.UTF8.GetBytes(input)), false, false, name => environment?.GetValueOrDefault(name),
+            output, error, new MemoryStream(input), false, false, name => environment?.GetValueOrDefault(name),
             clock ?? TimeProvider.System);
         var exitCode = await new CommandTree(terminal).RunAsync(arguments, cancel);
         return new CliRun(exitCode, output.ToArray(), error.ToString());

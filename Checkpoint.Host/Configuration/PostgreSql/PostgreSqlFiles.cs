@@ -41,7 +41,10 @@ internal static partial class PostgreSqlFiles
         if (FaultOf(() => lines = File.ReadAllLines(file)) is { } unread)
             return unread;
         var wrong = Array.FindIndex(lines, line => !string.IsNullOrWhiteSpace(line) && !line.StartsWith('#') && !PassfileLine().IsMatch(line));
-        return wrong < 0 ? null : $"line {wrong + 1} must be host:port:database:user:password, in UTF-8 and not indented";
+        if (wrong >= 0)
+            return $"line {wrong + 1} must be host:port:database:user:password, in UTF-8 and not indented";
+        var spaced = Array.FindIndex(lines, line => !line.StartsWith('#') && PassfileLine().IsMatch(line) && char.IsWhiteSpace(line[^1]));
+        return spaced < 0 ? null : $"line {spaced + 1} ends with white space, which would be a part of the password: remove it";
     }
 
     [GeneratedRegex(@"^(?:\\.|[^:\\\s\0])*:(?:\*|[0-9]{1,5})(?::(?:\\.|[^:\\\0])*){2}:[^\0]*$")]

@@ -9,11 +9,6 @@ namespace Checkpoint.Cli.Commands;
 /// <summary>Manages the file that <c>checkpoint.redis.users-file</c> names.</summary>
 public static class UsersCommand
 {
-    private const int PasswordMinBytes = 12;
-
-    /// <summary>HMAC would hash a longer one first, and that hash would be a second password.</summary>
-    private const int PasswordMaxBytes = 64;
-
     public static Command Build(CommandTree tree) =>
         new("users", "Manage the users of the Redis protocol") { Set(tree), Limit(tree), Remove(tree), List(tree) };
 
@@ -47,7 +42,7 @@ public static class UsersCommand
                 throw new CliFailure(ExitCode.Usage, "--keep-old-password needs --new-password or --password-stdin, and no --drop-old-password");
             var change = new UserChange(parsed.GetRequiredValue(name), parsed.GetValue(rights) ?? [], parsed.GetValue(databases))
             {
-                Password = parsed.GetValue(reads) ? await ReadPasswordAsync(invocation.Terminal, cancel) : null,
+                Password = parsed.GetValue(reads) ? await PasswordInput.ReadAsync(invocation.Terminal.Input, cancel) : null,
                 KeepsOldPassword = parsed.GetValue(keeps),
                 DropsOldPassword = parsed.GetValue(drops),
                 AcceptsAnyName = parsed.GetValue(force),
@@ -125,16 +120,6 @@ public static class UsersCommand
         return bytes >= DatabaseLimit.MinBytes
             ? new(name, bytes, isCache)
             : throw new CliFailure(ExitCode.Usage, $"a limit must be at least {SizeText.Of(DatabaseLimit.MinBytes)}, or 'none'");
-    }
-
-    private static async Task<byte[]> ReadPasswordAsync(Terminal terminal, CancellationToken cancel)
-    {
-        var buffer = new byte[2 * PasswordMaxBytes];
-        var length = await terminal.Input.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancel);
-        var password = buffer.AsSpan(0, length).TrimEnd("\r\n"u8);
-        return password.Length is >= PasswordMinBytes and <= PasswordMaxBytes && !password.ContainsAny("\0\r\n"u8)
-            ? password.ToArray()
-            : throw new CliFailure(ExitCode.Usage, $"a password must be one line of {PasswordMinBytes} to {PasswordMaxBytes} bytes");
     }
 
     private static void Print(Invocation invocation, string path, Func<RedisUser, bool> isShown, string? password = null)
