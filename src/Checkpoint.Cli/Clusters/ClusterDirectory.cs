@@ -106,9 +106,10 @@ internal sealed class ClusterDirectory : IDisposable
 
         var plan = changed with { Revision = changed.Revision + 1 };
         var trusted = string.Concat(plan.TrustedAuthorities().Select(number => Read($"{AuthorityName(number)}/{ClusterFiles.Authority}")));
-        var shared = new Dictionary<string, string> { [ClusterFiles.Authority] = trusted, [ClusterFiles.Settings] = Read(ClusterFiles.Settings) };
+        var settings = HoconText.ReadUnresolved(PathOf(ClusterFiles.Settings));
+        var shared = new Dictionary<string, string> { [ClusterFiles.Authority] = trusted, [ClusterFiles.Settings] = settings };
         if (File.Exists(PathOf(ClusterFiles.Users)))
-            shared[ClusterFiles.Users] = Read(ClusterFiles.Users);
+            shared[ClusterFiles.Users] = ReadUsers(PathOf(ClusterFiles.Users));
         DropsRedisUsers = !HasUsers(shared) && PresentBundles().Any(bundle => HasUsers(bundle.Files));
 
         var issuing = AuthorityName(plan.IssuingAuthority());
@@ -135,6 +136,16 @@ internal sealed class ClusterDirectory : IDisposable
     public void Dispose() => _lock.Dispose();
 
     private static string AuthorityName(int number) => $"authority-{number}";
+
+    /// <summary>A host only warns of a name that is not UTF-8, but a bundle would no longer have its bytes.</summary>
+    private static string ReadUsers(string path)
+    {
+        var text = UsersFile.ReadText(path);
+        var garbled = UsersFile.Parse(path, text).Users.FirstOrDefault(user => user.Line.Contains('\uFFFD', StringComparison.Ordinal));
+        if (garbled is not null)
+            throw new FormatException($"{path}: a right of {garbled.Name} is not UTF-8: save the file as UTF-8");
+        return text;
+    }
 
     private static bool HasUsers(IReadOnlyDictionary<string, string> files) =>
         !string.IsNullOrWhiteSpace(files.GetValueOrDefault(ClusterFiles.Users));

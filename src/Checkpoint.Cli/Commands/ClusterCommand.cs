@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
@@ -11,7 +10,6 @@ namespace Checkpoint.Cli.Commands;
 public static class ClusterCommand
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
-    private static readonly SearchValues<char> HoconPunctuation = SearchValues.Create("=:{}#/\"");
 
     public static Command Build(CommandTree tree) => new("cluster", "Set up and change a cluster of several machines, with TLS and etcd")
     {
@@ -32,8 +30,7 @@ public static class ClusterCommand
             var redisUser = parsed.GetValue(user);
             if (redisUser is null && (parsed.GetValue(proxy) || parsed.GetValue(port) is not null))
                 throw new CliFailure(ExitCode.Usage, "--haproxy and --redis-port need --redis-user");
-            if (!Array.TrueForAll(parsed.GetValue(settings) ?? [], MayBeSetting))
-                throw new CliFailure(ExitCode.Usage, "--set takes KEY=VALUE, and one has no '='");
+            CheckSettings(parsed.GetValue(settings) ?? []);
             var plan = ClusterPlan.Of(Guid.NewGuid(), parsed.GetRequiredValue(names), RedisPortOf(parsed.GetValue(port)), parsed.GetValue(proxy));
             using var directory = ClusterDirectory.Create(parsed.GetRequiredValue(path), parsed.GetValue(settings) ?? [], redisUser, invocation.Terminal.Clock);
             directory.Save(plan);
@@ -152,7 +149,17 @@ public static class ClusterCommand
     }
 
     /// <summary>Only a host knows the keys, so <c>cluster install</c> checks the rest.</summary>
-    private static bool MayBeSetting(string line) => string.IsNullOrWhiteSpace(line) || line.AsSpan().ContainsAny(HoconPunctuation);
+    private static void CheckSettings(string[] lines)
+    {
+        try
+        {
+            HoconText.CheckSyntax(string.Join('\n', lines), "--set");
+        }
+        catch (HoconException fault)
+        {
+            throw new CliFailure(ExitCode.Usage, fault.Message, "--set takes KEY=VALUE, as a line of HOCON");
+        }
+    }
 
     private static int RedisPortOf(int? port) => port switch
     {
@@ -188,7 +195,8 @@ public static class ClusterCommand
             {
                 await run(invocation, parsed, cancel);
             }
-            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+            catch (Exception fault)
+                when (fault is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException or FormatException)
             {
                 throw new CliFailure(ExitCode.LocalFile, $"'cluster {command.Name}' cannot use a file: {fault.Message}");
             }

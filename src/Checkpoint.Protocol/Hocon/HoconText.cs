@@ -42,6 +42,18 @@ public sealed class HoconText
     /// <param name="source">The text's name in error messages.</param>
     public string Read(string text, string source) => Resolve(Parse(text, source, [], []), source);
 
+    /// <summary>Follows no include and no substitution, because the text is for another machine.</summary>
+    internal static void CheckSyntax(string text, string source) =>
+        Naming(source, new HoconParser(new HoconScanner(text, source), [], _ => Block.Empty).Parse);
+
+    /// <summary>The text of a file, after <see cref="CheckSyntax"/>.</summary>
+    internal static string ReadUnresolved(string path)
+    {
+        var text = ReadText(path, why: "");
+        CheckSyntax(text, path);
+        return text;
+    }
+
     /// <summary>The value at a dotted path in a result of <see cref="Read"/>, or null.</summary>
     internal static HoconNode? Find(string plain, string path) =>
         new HoconResolver(new HoconText().Parse(plain, path, [], []), _ => null, _ => null).Find(path.Split('.'));
@@ -94,9 +106,14 @@ public sealed class HoconText
     {
         if (includedBy.Contains(path) || includedBy.Length >= IncludeDepthMax || ++_files > FilesMax)
             throw new HoconException($"{path}: included in a circle, deeper than {IncludeDepthMax} files, or after {FilesMax} others{why}");
+        return Parse(ReadText(path, why), path, scope, [.. includedBy, path]);
+    }
+
+    private static string ReadText(string path, string why)
+    {
         try
         {
-            return Parse(Decode(path), path, scope, [.. includedBy, path]);
+            return Decode(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

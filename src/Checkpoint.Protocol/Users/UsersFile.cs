@@ -38,6 +38,8 @@ public sealed record UsersFile(IReadOnlyList<RedisUser> Users, IReadOnlyList<Dat
             var place = $"{path}, line {number}";
             try
             {
+                if (line.Contains('\0', StringComparison.Ordinal))
+                    throw new FormatException("this is not UTF-8: save the file as UTF-8");
                 if (DatabaseLimit.Parse(line) is { } limit)
                 {
                     AddOnce(limits, limit.Name, (limit, place), "the limit of");
