@@ -230,6 +230,24 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
         Assert.Contains("note: Redis was within 1 MiB of its maxmemory", run.Error);
     }
 
+    [Theory(DisplayName = "migrate --check fails for a Redis that evicts keys, and a copy notes it")]
+    [InlineData("maxmemory:9000000000 maxmemory_policy:allkeys-lru", true)]
+    [InlineData("maxmemory:9000000000 maxmemory_policy:volatile-ttl", true)]
+    [InlineData("maxmemory_policy:volatile-lru", true)]
+    [InlineData("maxmemory:0 maxmemory_policy:allkeys-lru", false)]
+    [InlineData("maxmemory:9000000000 maxmemory_policy:noeviction", false)]
+    public async Task Evicting(string info, bool evicts)
+    {
+        _redis.Script = command => command == "INFO" ? FakeRedisSource.Bulk(info.Replace(" ", "\r\n")) : null;
+
+        var check = await host.RunAsync(["migrate", _redis.Url, "--check"]);
+        var copy = await MigrateAsync();
+
+        Assert.Equal((evicts ? 1 : 0, 0), (check.ExitCode, copy.ExitCode));
+        Assert.Matches(evicts ? $"^checkpoint: Redis evicts keys .*{info.Split(':')[^1]}.*\n  next: .*--cache" : "^$", check.Error);
+        Assert.Matches(evicts ? "^checkpoint: note: Redis evicts keys .*--cache" : "^$", copy.Error);
+    }
+
     [Theory(DisplayName = "migrate refuses a source that it cannot read whole, and creates no checkpoint")]
     [InlineData("HELLO", "*2\r\n$4\r\nmode\r\n$7\r\ncluster\r\n", 2, "a Sentinel or a Redis Cluster")]
     [InlineData("INFO", "$58\r\nmaster_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n", 3, "has never reached its master")]
@@ -288,7 +306,9 @@ public sealed class RedisMigrationTests(ExportHost host) : IAsyncLifetime
     }
 
     [Theory(DisplayName = "migrate says what to do with a dump, or with files for TLS that it cannot use")]
-    [InlineData("dump.rdb", "redis-server --bind")]
+    [InlineData("/backups/monday.rdb", "--dir /backups --dbfilename monday.rdb")]
+    [InlineData("appendonly.aof", "--appendonly yes")]
+    [InlineData("appendonlydir/appendonly.aof.1.base.rdb", "--appendonly yes")]
     [InlineData("redis://127.0.0.1:1 --redis-certificate absent.pem", "write rediss://")]
     [InlineData("rediss://127.0.0.1:1 --redis-key absent.key", "add --redis-certificate")]
     [InlineData("rediss://127.0.0.1:1 --redis-authority absent.pem", "absent.pem")]

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using Checkpoint.Tests.Cli;
+using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Redis;
@@ -117,6 +119,38 @@ public sealed class RedisSourceSpecs(SharedRedisHost shared) : IClassFixture<Sha
         var (exitCode, output, error) = await trusting.EndAsync();
         Assert.True(exitCode == 0, error);
         Assert.StartsWith("secure: 1 keys copied", output);
+    }
+
+    [NeedsFact("redis-server", DisplayName = "The advice of migrate serves the dump that was named, and not a dump.rdb beside it")]
+    public async Task Dump()
+    {
+        var directory = Directory.CreateDirectory(Path.Combine(Hosts.Directory, "Bob's dumps")).FullName;
+        var saved = Path.Combine((await _theirs.CallAsync("CONFIG", "GET", "dir")).Items![1].Text, "dump.rdb");
+        await _theirs.SayAsync("MSET a 1 b 2; SAVE");
+        File.Copy(saved, Path.Combine(directory, "monday.rdb"));
+        await _theirs.SayAsync("DEL b; SAVE");
+        File.Copy(saved, Path.Combine(directory, "dump.rdb"));
+        var port = HostCluster.FreePorts(1)[0];
+
+        var advice = (await CliRun.OfAsync("migrate", Path.Combine(directory, "monday.rdb"), "--check")).Error;
+
+        var command = advice[advice.IndexOf("redis-server", StringComparison.Ordinal)..].Replace("--port 6390", $"--port {port}");
+        using var server = Process.Start(new ProcessStartInfo("sh", ["-c", $"exec {command}"]) { RedirectStandardOutput = true })!;
+        StartedProcesses.Add(server);
+        try
+        {
+            CliRun check = null!;
+            await Eventually.TrueAsync("the dump is loaded", async () =>
+            {
+                check = await CliRun.OfAsync("migrate", $"redis://127.0.0.1:{port}", "--check");
+                return check.ExitCode == 0 || server.HasExited;
+            });
+            Assert.StartsWith($"{(await _theirs.CallAsync("DBSIZE")).Number + 1} keys can be copied", check.Out);
+        }
+        finally
+        {
+            StartedProcesses.End(server);
+        }
     }
 
     private Task<CliRun> MigrateAsync(string login, string path, string name) =>

@@ -96,6 +96,7 @@ internal sealed class MigrationRun(Invocation invocation, RedisAddress address, 
             report.Notes.Add(doubt);
         if (!report.AllowsEmpty && !source.HasKeys())
             throw new CliFailure(ExitCode.Refused, $"database {address.Database} of Redis has no keys", MigrationReport.EmptyAdvice);
+        report.EvictionPolicy = source.EvictionPolicy;
     }
 
     private RedisConnection Connect(CancellationToken cancel)

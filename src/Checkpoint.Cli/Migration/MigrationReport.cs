@@ -9,6 +9,10 @@ internal sealed class MigrationReport(CheckpointName? name)
     public const string StaleAdvice = "name its master. If that is lost and this is the last copy, add --allow-stale-replica";
     public const string EmptyAdvice = "check the address and the database's number. If the source is empty on purpose, add --allow-empty";
 
+    private const string EvictionAdvice = "give the database enough memory. Only if any of its keys may be lost, make it a cache with "
+        + "'checkpoint users limit FILE NAME SIZE --cache', which evicts the keys that were written longest ago, "
+        + "also those that never expire";
+
     public bool IsToRedis { get; init; }
 
     /// <summary>Nothing is copied, and the report says what would be.</summary>
@@ -47,6 +51,9 @@ internal sealed class MigrationReport(CheckpointName? name)
     /// <inheritdoc cref="RedisSource.CountEvictedKeys"/>
     public long? EvictedKeys { get; set; }
 
+    /// <inheritdoc cref="RedisSource.EvictionPolicy"/>
+    public string? EvictionPolicy { get; set; }
+
     /// <inheritdoc cref="RedisSource.OtherDatabases"/>
     public List<string>? OtherDatabases { get; set; }
 
@@ -62,7 +69,11 @@ internal sealed class MigrationReport(CheckpointName? name)
         $"{(IsToRedis ? "Redis" : $"{name}")} also has {OtherKeys} keys that {(IsToRedis ? $"{name}" : "Redis")} does not have, such as "
         + string.Join(", ", SomeOtherKeys.Select(EscapedText.Quoted));
 
-    /// <summary>Why the target may be wrong although each key was copied. An option permits each.</summary>
+    private string EvictionText =>
+        $"Redis evicts keys when it is full (maxmemory-policy {ByteText.Of(Encoding.UTF8.GetBytes(EvictionPolicy!))}), "
+        + "but a database of Checkpoint refuses writes instead, unless it is a cache";
+
+    /// <summary>Why the target may be wrong although each key was copied, or why an application may not fit.</summary>
     private IEnumerable<(string What, string Next)> Objections
     {
         get
@@ -72,6 +83,8 @@ internal sealed class MigrationReport(CheckpointName? name)
                     + $"{(IsToRedis ? "an empty database" : "a new checkpoint")} instead. If they are to stay, add --allow-other-keys");
             if (StaleReplica is not null)
                 yield return (StaleReplica, StaleAdvice);
+            if (EvictionPolicy is not null && IsCheck)
+                yield return (EvictionText, EvictionAdvice);
             if (Copied.Count + NotCopied.Count == 0 && !AllowsEmpty)
                 yield return ($"{(IsToRedis ? $"{name}" : "Redis")} has no keys", EmptyAdvice);
         }
@@ -84,7 +97,9 @@ internal sealed class MigrationReport(CheckpointName? name)
             foreach (var note in Notes)
                 yield return note;
             if (OtherDatabases is null)
-                yield return "Redis refuses INFO, so it is unknown whether it has other databases, or has evicted keys during the copy";
+                yield return "Redis refuses INFO, so it is unknown whether it has other databases, or evicts keys";
+            if (EvictionPolicy is not null && !IsCheck)
+                yield return $"{EvictionText}: {EvictionAdvice}";
             if (MissingCommands is null)
                 yield return "Redis refuses INFO commandstats, so it is unknown whether its clients use a command that Checkpoint lacks";
             foreach (var number in IsToRedis ? [] : OtherDatabases ?? [])

@@ -53,6 +53,9 @@ internal sealed class RedisSource
 
     public bool LacksAppendOnlyFile => _infoAtStart?.GetValueOrDefault("aof_enabled") == "0";
 
+    /// <summary>By which it evicts keys when its memory is full; null if it refuses writes instead, or does not tell.</summary>
+    public string? EvictionPolicy => MayEvict(_infoAtStart) ? _infoAtStart!["maxmemory_policy"] : null;
+
     public bool IsReplica => AskHello("role", "role") is "replica" or "slave";
 
     /// <summary>The other databases that have keys, by their numbers. Null if Redis refuses INFO.</summary>
@@ -172,8 +175,9 @@ internal sealed class RedisSource
     private static long? NumberOf(Dictionary<string, string>? info, string name) =>
         long.TryParse(info?.GetValueOrDefault(name), out var number) ? number : null;
 
+    /// <summary>Some services have a limit, but leave it out of INFO.</summary>
     private static bool MayEvict(Dictionary<string, string>? info) =>
-        info?.GetValueOrDefault("maxmemory_policy") is not (null or "noeviction") && NumberOf(info, "maxmemory") > 0;
+        info?.GetValueOrDefault("maxmemory_policy") is not (null or "noeviction") && NumberOf(info, "maxmemory") != 0;
 
     /// <summary>Redis evicts before it answers the first INFO, so no count shows those keys.</summary>
     private static bool IsNearlyFull(Dictionary<string, string>? info, long addedBytes = 0) =>
