@@ -133,7 +133,12 @@ internal sealed class BufferBudget(long maxBytes)
         if (wanted <= FreeBytes || (isInTurn && _bytes + GrowthOf(held, wanted) <= maxBytes))
             return true;
         var most = largest.GetValueOrDefault(wish.Share.User);
-        return wish.IsReady && (most > FreeBytes ? held >= most : isInTurn);
+        if (most <= FreeBytes)
+            return wish.IsReady && isInTurn;
+
+        // Requests grow without asking until the budget is full, so a large reply might never find its room free.
+        var becomesLargest = isInTurn && _bytes <= maxBytes && wanted >= most;
+        return wish.IsReady && (held >= most || becomesLargest);
     }
 
     /// <summary>By user, the most that one connection holds.</summary>

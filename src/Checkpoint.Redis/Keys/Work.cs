@@ -111,6 +111,9 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
     /// <summary>One of its commits has asked for priority, and so all later ones do.</summary>
     public bool HasAskedPriority { get; set; }
 
+    /// <summary>When its last commit was sent, as a timestamp of the host's clock.</summary>
+    public long? CommitSentAt { get; set; }
+
     /// <summary>Why the host has last refused it for now. That becomes its reply if its time runs out.</summary>
     public Reply.Error? LastRefusal { get; set; }
 
@@ -213,6 +216,7 @@ internal sealed class Work(Func<Keyspace, Reply> run, CommandSource source, long
         BeganAt = now;
         Conflicts = 0;
         HasAskedPriority = false;
+        CommitSentAt = null;
         LastRefusal = null;
     }
 

@@ -14,6 +14,9 @@ internal sealed class Batch(List<Work> works)
     /// <summary>A host that is busy gives a snapshot after a few lookups, and one without a complete replica never does.</summary>
     private const int SnapshotAttemptsMax = 100;
 
+    /// <summary>After this many lookups, a snapshot of some keys has been tried too, so the run keeps needing other keys.</summary>
+    private const int LookupsBeforeSnapshotOfAll = 6;
+
     private Fetched? _fetched;
     private long _fetchedAt;
     private int _lookups;
@@ -39,7 +42,7 @@ internal sealed class Batch(List<Work> works)
     /// <summary>Its client has given up, and its only command has been answered. The response to its request is ignored.</summary>
     public bool IsDropped { get; set; }
 
-    /// <summary>Its only command lists keys, so it runs on a snapshot of all, and its lookups wait for the writes of all.</summary>
+    /// <summary>Its only command may need any key, so it runs on a snapshot of all, and its lookups wait for the writes of all.</summary>
     public bool ReadsAll { get; private set; }
 
     /// <summary>Of the last run.</summary>
@@ -145,6 +148,14 @@ internal sealed class Batch(List<Work> works)
     private void PrepareLookup()
     {
         _hasReplica |= Keys.HasReadReplica;
+        if (_hasReplica && _lookups >= LookupsBeforeSnapshotOfAll)
+        {
+            // A script can take the name of a key from a value that others keep changing, and then no lookup has all that it needs.
+            works.RemoveRange(1, works.Count - 1);
+            PrepareSnapshotOfAll();
+            return;
+        }
+
         _readsSnapshot |= (_hasReplica && Keys.NeedsSnapshot(_lookups)) || Keys.Count > ContentOpCodec.ElementsMax;
         works[0].NeedsPool |= _readsSnapshot;
         Lookup = _readsSnapshot ? Keys.ToLookupForSnapshot() : Keys.ToLookup(_lookups);

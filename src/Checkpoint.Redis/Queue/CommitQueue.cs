@@ -46,6 +46,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     /// <summary>A slow run asks for priority for this many times its duration, because its retry may find the host busier.</summary>
     private const int RetryTimeFactor = 4;
 
+    /// <summary>A slow attempt asks for priority for this many times its duration, which includes the round trip to the primary.</summary>
+    private const int AttemptTimeFactor = 2;
+
     /// <summary>A longer run would lose every race on a key in use, so it asks for priority with its first commit.</summary>
     private static readonly TimeSpan SlowRun = TimeSpan.FromMilliseconds(50);
 
@@ -68,6 +71,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     /// <summary>No other queued batch is run or committed meanwhile, so its connections need no pause.</summary>
     private Batch? _preparing;
+
+    /// <summary>Its connections, once it has gone to the thread pool. A run there shortens its list, so no step may read that.</summary>
+    private List<CommandSource>? _preparingOnPool;
 
     /// <summary>One of those in flight. No queued batch begins until it is answered.</summary>
     private Batch? _awaited;
@@ -209,7 +215,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     /// <summary>No command runs behind a stuck commit, so the connections of clients that have given up would pile up.</summary>
     private void DropAbandoned()
     {
-        var preparing = _preparing?.Works.Select(work => work.Source).ToHashSet() ?? [];
+        HashSet<CommandSource> preparing = [.. _preparingOnPool ?? _preparing?.Works.Select(work => work.Source) ?? []];
         List<Work> abandoned = [];
         foreach (var commands in _waiting.Turns)
         {
@@ -301,13 +307,20 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         }
         else if (batch.Works.Exists(static work => work.NeedsPool))
         {
-            _effects.Add(new QueueEffect.Run(batch));
+            RunOnPool(batch);
         }
         else
         {
             batch.Run(_now.Wall, isOnLoop: true);
             OnRan(batch);
         }
+    }
+
+    private void RunOnPool(Batch batch)
+    {
+        if (batch == _preparing)
+            _preparingOnPool = batch.Works.ConvertAll(static work => work.Source);
+        _effects.Add(new QueueEffect.Run(batch));
     }
 
     /// <summary>Without its lease, the host gets no command. Once it had one, nobody could say that it was not applied.</summary>
@@ -368,7 +381,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         switch (failure)
         {
             case NeedsPoolException:
-                _effects.Add(new QueueEffect.Run(batch));
+                RunOnPool(batch);
                 break;
             case WaitException wait:
                 SetAside(batch);
@@ -427,8 +440,14 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         if (isSlow)
             transaction = transaction with { RetryTime = RetryTimeFactor * AisTime.FromTimeSpan(batch.RunTime) };
         var asksPriority = first.HasAskedPriority || (!transaction.IsEmpty && (isSlow || first.Conflicts >= ConflictsBeforePriority));
+        if (asksPriority && TimeForNextAttempt(first) is var retryTime && retryTime > transaction.RetryTime)
+            transaction = transaction with { RetryTime = retryTime };
         foreach (var work in batch.Works)
+        {
             work.HasAskedPriority = asksPriority;
+            work.CommitSentAt = _now.Monotonic;
+        }
+
         SetAside(batch);
         if (batch.IsQueued)
             _inFlight.Add(batch);
@@ -437,6 +456,15 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         if (asksPriority)
             _awaited = batch;
         AskHost(new QueueEffect.Commit(batch, transaction with { AsksPriority = asksPriority }));
+    }
+
+    /// <summary>Behind a slow link or on a busy machine, the usual priority would always end before the retry arrives.</summary>
+    /// <returns>Nanoseconds; 0 if the usual priority is enough.</returns>
+    private long TimeForNextAttempt(Work work)
+    {
+        var lastAttempt = (_now.Monotonic - work.CommitSentAt) ?? 0;
+        var timeLeft = work.BeganAt + _timeout - _now.Monotonic;
+        return lastAttempt > AisTime.FromTimeSpan(SlowRun) ? Math.Min(AttemptTimeFactor * lastAttempt, timeLeft) : 0;
     }
 
     private void OnAnswered(Batch batch, SessionProtocol.Answer answer)
@@ -587,7 +615,9 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
     private void EndPreparing(Batch batch)
     {
-        if (_preparing == batch)
-            _preparing = null;
+        if (_preparing != batch)
+            return;
+        _preparing = null;
+        _preparingOnPool = null;
     }
 }
