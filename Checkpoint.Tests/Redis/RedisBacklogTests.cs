@@ -14,9 +14,10 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
     public async Task Limit_of_a_key()
     {
         Host.MemoryMaxBytes = 100 << 20;
-        Assert.StartsWith("OOM a key may take 75 MiB", await PushUntilRefusedAsync());
+        Assert.StartsWith("LIMIT a key may take 75 MiB", await PushUntilRefusedAsync());
         Assert.StartsWith("one key of the Redis database zero takes 74 of 75 MiB", Assert.Single(await AlarmsAsync()).What);
-        Assert.Matches("^-OOM a key may take 64 MiB .*-OOM .*; :1; :74$", await Client.SayAsync("RENAME q r; COPY q r; EXPIRE q 99; LLEN q"));
+        Assert.Matches(
+            "^-LIMIT a key may take 64 MiB .*-LIMIT .*; :1; :74$", await Client.SayAsync("RENAME q r; COPY q r; EXPIRE q 99; LLEN q"));
 
         Assert.Equal("+OK", await Client.SayAsync("LTRIM q 20 -1"));
         Assert.Empty(await AlarmsAsync());
@@ -106,7 +107,7 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
         await PushAsync(8000, bytes: 1000);
 
         Assert.Equal(8000, (await Client.CallAsync("EVAL", Move, "0")).Items?.Count);
-        Assert.StartsWith("-OOM the script needs more", await Client.SayAsync("EVAL return(('x'):rep(5e6)) 0"));
+        Assert.StartsWith("-LIMIT the script needs more", await Client.SayAsync("EVAL return(('x'):rep(5e6)) 0"));
     }
 
     [Fact(DisplayName = "A command may name more than 262,144 keys, also if it needs a lookup")]
@@ -118,7 +119,7 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
         Assert.Equal(":1", $"{await Client.CallAsync(drain)}");
     }
 
-    [Fact(DisplayName = "A read that passes the limit on bytes with a key that it has not looked up gets OOM")]
+    [Fact(DisplayName = "A read that passes the limit on bytes with a key that it has not looked up gets LIMIT")]
     [Trait("Category", "Long")]
     public async Task Limit_at_a_new_key()
     {
@@ -128,7 +129,7 @@ public sealed class RedisBacklogTests() : ConnectedRedisTests(size: 2)
 
         var reply = await client.CallAsync("EVAL", "for job = 1, 20000 do redis.call('exists', string.rep('k', 1000) .. job) end", "0");
 
-        Assert.StartsWith("OOM a command, script or transaction may read and write", reply.Text);
+        Assert.StartsWith("LIMIT a command, script or transaction may read and write", reply.Text);
     }
 
     [Fact(DisplayName = "A cache evicts nothing for a value that replaces one of its size")]

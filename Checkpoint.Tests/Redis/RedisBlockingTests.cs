@@ -124,7 +124,9 @@ public sealed class RedisBlockingTests : IAsyncLifetime
     [Fact(DisplayName = "A wait for too many keys, or for an empty one, is refused")]
     public async Task Limits()
     {
-        Assert.Equal("-OOM a blocking command may wait for 4096 keys", await _worker.SayAsync($"BLPOP {string.Join(' ', Enumerable.Range(0, 4097))} 0"));
+        Assert.Equal(
+            "-LIMIT a blocking command may wait for 4096 keys",
+            await _worker.SayAsync($"BLPOP {string.Join(' ', Enumerable.Range(0, 4097))} 0"));
         Assert.StartsWith("-ERR a key must have 1 to", await _worker.SayAsync("BLPOP a  0"));
         Assert.Equal(["default blpop 2"], _cluster.Refusals);
     }

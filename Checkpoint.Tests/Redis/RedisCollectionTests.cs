@@ -199,7 +199,7 @@ public sealed class RedisCollectionTests() : ConnectedRedisTests(size: 2)
     {
         await Client.SayAsync("SADD key m");
 
-        Assert.StartsWith("-OOM ", await Client.SayAsync(command));
+        Assert.StartsWith("-LIMIT ", await Client.SayAsync(command));
 
         Assert.Equal(":1", await Client.SayAsync("DBSIZE"));
     }

@@ -122,7 +122,8 @@ public sealed class RedisCommandTests : IAsyncLifetime
 
     [Theory(DisplayName = "A malformed or too large request gets an error after the replies before it, and ends the connection")]
     [InlineData("*2147483648\r\n", "invalid multibulk length")]
-    [InlineData("*1\r\n$3000000\r\n", "invalid bulk length: this connection's requests may have 2097152 bytes and 65536 arguments", "OOM")]
+    [InlineData(
+        "*1\r\n$3000000\r\n", "invalid bulk length: this connection's requests may have 2097152 bytes and 65536 arguments", "LIMIT")]
     [InlineData("*1\r\n$-1\r\n", "invalid bulk length")]
     [InlineData("*1\r\n:1\r\n", "expected '$', got ':'")]
     [InlineData("GET \"a\r\n", "unbalanced quotes in request")]

@@ -97,7 +97,7 @@ public sealed partial class RedisFairnessTests : IAsyncLifetime
     {
         var client = await ConnectAsync("default");
 
-        Assert.StartsWith("+OK; -OOM a reply may have 8388608 bytes", await client.SayAsync($"SET k {Large}; MGET k k k k k k k k k"));
+        Assert.StartsWith("+OK; -LIMIT a reply may have 8388608 bytes", await client.SayAsync($"SET k {Large}; MGET k k k k k k k k k"));
     }
 
     [Fact(DisplayName = "One user cannot hold all connections, even with some that never log in, and the log names that user")]

@@ -50,6 +50,16 @@ public sealed class RedisHostSpecs(SharedRedisHost host)
         Assert.StartsWith("+OK; -ERR absent does not exist", await client.SayAsync("SELECT 2; GET a"));
     }
 
+    [Fact(DisplayName = "A host whose memory is full answers OOM")]
+    public async Task Full_host()
+    {
+        await using var small = new RedisCluster(1);
+        await small.StartAsync(0, "checkpoint.replication.memory-max=16MiB");
+        using var client = await small.ConnectAsync();
+
+        Assert.StartsWith("-OOM ", await client.SayAsync($"SETRANGE k {20 << 20} x"));
+    }
+
     [Fact(DisplayName = "A host takes a command with 10,240 keys, and a value of a megabyte")]
     public async Task Large_commands()
     {

@@ -108,7 +108,7 @@ public sealed class RedisRefusalTests : ConnectedRedisTests
     {
         var reply = await Client.CallAsync(["DEL", .. Enumerable.Repeat(new string('k', length), arguments)]);
 
-        Assert.StartsWith("OOM Protocol error", reply.Text);
+        Assert.StartsWith("LIMIT Protocol error", reply.Text);
         Assert.Equal(["default del 1"], Cluster.Refusals);
     }
 

@@ -43,7 +43,7 @@ public sealed class RedisScriptTests : IDisposable
 
         var reply = await client.CallAsync("EVAL", $"redis.call('set', 'touched', 1) {script}", "0");
 
-        Assert.Matches($"^OOM .*{limit}.*nothing was applied$", reply.Text);
+        Assert.Matches($"^LIMIT .*{limit}.*nothing was applied$", reply.Text);
         Assert.Equal(":0", await client.SayAsync("EVAL return(redis.call('exists','touched')) 0"));
     }
 

@@ -56,7 +56,7 @@ public sealed class RedisShrinkingTests() : ConnectedRedisTests(1, "checkpoint.s
         var replies = await Client.PipelineAsync(["LRANGE", "q", "0", "13999"], ["LRANGE", "q", "0", "13999"], ["LRANGE", "q", "0", "-1"]);
 
         Assert.Equal([14_000, 14_000, null], replies.Select(reply => reply.Items?.Count));
-        Assert.StartsWith("OOM", replies[2].Text);
+        Assert.StartsWith("LIMIT", replies[2].Text);
     }
 
     private static string JobOf(int number) => $"{number}".PadRight(980, 'j');

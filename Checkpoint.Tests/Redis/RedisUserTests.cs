@@ -19,7 +19,7 @@ public sealed class RedisUserTests : IDisposable
 
         foreach (var command in "GET a; PING; HELLO 3; SELECT 0; EVAL return 0; SENTINEL masters; MULTI; INFO".Split("; "))
             Assert.StartsWith("-NOAUTH ", await client.SayAsync(command));
-        Assert.StartsWith("-OOM Protocol error", await client.SayAsync($"AUTH {new string('x', 100_000)}"));
+        Assert.StartsWith("-LIMIT Protocol error", await client.SayAsync($"AUTH {new string('x', 100_000)}"));
     }
 
     [Fact(DisplayName = "A user neither reads nor changes another's checkpoint or scripts, by command, transaction or script")]

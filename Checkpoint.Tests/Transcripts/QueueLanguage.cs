@@ -271,7 +271,8 @@ internal sealed class QueueLanguage : ITranscriptLanguage
     /// <param name="refusal">Null: the request is carried out.</param>
     private QueueInput AnswerTo(QueueEffect request, AisStatus? refusal)
     {
-        var answer = new SessionProtocol.Answer(0, refusal ?? AisStatus.Ok, "the reason");
+        var reason = refusal is AisStatus.NoMemory or AisStatus.NoResources ? "a host is out of memory" : "the reason";
+        var answer = new SessionProtocol.Answer(0, refusal ?? AisStatus.Ok, reason);
         var failure = refusal is null ? null : HostException.Of(answer, isChange: false);
         switch (request)
         {

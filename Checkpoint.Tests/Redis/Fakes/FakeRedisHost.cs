@@ -37,6 +37,8 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     /// <summary>While this is set, each commit ends with this status and is not applied.</summary>
     public AisStatus? CommitFailure { get; set; }
 
+    public string CommitFailureReason { get; set; } = "this host is out of memory";
+
     /// <summary>A commit with more data is refused, as by hosts whose memory is full.</summary>
     public long CommitMaxBytes { get; set; } = long.MaxValue;
 
@@ -162,6 +164,6 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
         Commits.Enqueue((ContentOp.Transaction)change.Op);
         await delay;
         StaleSections.Clear();
-        return failure is { } status ? new(0, status, "the test has failed the commit") : checkpoint.Execute(change);
+        return failure is { } status ? new(0, status, CommitFailureReason) : checkpoint.Execute(change);
     }
 }

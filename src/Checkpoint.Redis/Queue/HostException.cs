@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Checkpoint.Redis;
 
 /// <summary>A call that the host has refused, or whose outcome is unknown.</summary>
-internal sealed class HostException(AisStatus status, Reply.Error error) : ReplyException(error)
+internal sealed partial class HostException(AisStatus status, Reply.Error error) : ReplyException(error)
 {
     public AisStatus Status => status;
 
@@ -29,11 +31,24 @@ internal sealed class HostException(AisStatus status, Reply.Error error) : Reply
 
         // A host answers UNAVAILABLE only to a call that it has not begun.
         AisStatus.Unavailable => new(answer.Status, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
-        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OutOfMemory(answer.Reason),
+        AisStatus.NoSpace => OutOfMemory(answer.Reason),
+        AisStatus.NoMemory or AisStatus.NoResources => OfShortage(answer.Reason ?? ""),
         // A checkpoint that a C or .NET program has created has its own limits on keys and values.
         AisStatus.InvalidParam when isChange => Refused(answer.Status, $"{LimitException.Prefix} {answer.Reason}"),
         // A promotion has moved the database. Redis answers so after it has been made a replica.
         AisStatus.Access when isChange => Refused(answer.Status, $"READONLY {answer.Reason}"),
         _ => Refused(answer.Status, $"ERR {answer.Reason}"),
     };
+
+    /// <summary>A full memory, a failing disk and other limits have the same status, so only the reason tells them apart.</summary>
+    private static HostException OfShortage(string reason)
+    {
+        if (FullMemory().IsMatch(reason))
+            return OutOfMemory(reason);
+        var prefix = reason.StartsWith("the store of ", StringComparison.Ordinal) ? "MISCONF" : LimitException.Prefix;
+        return Refused(AisStatus.NoResources, $"{prefix} {reason}");
+    }
+
+    [GeneratedRegex(@"is out of memory|is at its memory limit|holds \d+ bytes and its limit|takes \d+ more bytes")]
+    private static partial Regex FullMemory();
 }

@@ -127,8 +127,11 @@ internal class ReplyException(Reply.Error reply) : Exception(reply.Text)
 /// <summary>A command, script or EXEC has exceeded a limit. All its changes are discarded, and a script cannot catch this.</summary>
 internal sealed class LimitException(string what, string prefix = LimitException.Prefix) : Exception($"{prefix} {what}; nothing was applied")
 {
-    /// <summary>Every library raises an error with this prefix. For ERR, phpredis only returns false, and Laravel then loses the job.</summary>
-    public const string Prefix = "OOM";
+    /// <summary>
+    /// Libraries raise an error with an unknown prefix, and proxies pass it on. For ERR, phpredis only returns false, and Laravel then
+    /// loses the job. At OOM, nutcracker closes the connection that its clients share.
+    /// </summary>
+    public const string Prefix = "LIMIT";
 
     /// <summary>For the limits on the work of one command.</summary>
     public const string SmallerSteps = "work in smaller steps, as under Limits in REDIS-QUEUES.md";
