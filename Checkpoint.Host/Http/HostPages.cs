@@ -40,7 +40,7 @@ public sealed class HostPages(HostState state, ContentGuard guard)
         return isOfCluster ? answer with { ReadableBy = request.Origin } : answer;
     }
 
-    private string? WhyNotPrimary() => state.WhyNotReady() ?? state.Redis switch
+    private string? WhyNotPrimary() => state.WhyNotReadyForNetwork() ?? state.Redis switch
     {
         null => "this host serves no Redis clients",
         { IsPrimary: false } => "Sentinel names another host",

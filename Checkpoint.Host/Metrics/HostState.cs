@@ -106,8 +106,10 @@ public sealed class HostState(TimeProvider clock) : IServiceState
         }
     }
 
+    public string? WhyNotReady() => WhyNotReadyForNetwork() ?? SocketAlarm()?.What;
+
     /// <returns>One line; null: it serves, and has everything that its view has.</returns>
-    public string? WhyNotReady()
+    public string? WhyNotReadyForNetwork()
     {
         if (_leaving is { } leaving)
             return $"it leaves: {leaving}";
@@ -123,8 +125,6 @@ public sealed class HostState(TimeProvider clock) : IServiceState
             return WhyNotServing(agent);
         if (!_isOpen)
             return "its gateway is not open yet";
-        if (SocketAlarm() is { } lost)
-            return lost.What;
         var own = agent.Hosts.Rows.First(row => row.Host == node.Services.Self);
         return node.Filled.IsCompleted ? null : $"it does not hold every checkpoint yet ({own.Text})";
     }

@@ -24,8 +24,10 @@ public sealed class RemovedFileSpecs : IAsyncLifetime
     [Theory(DisplayName = "A process is not ready while another file has its socket's place, and makes a removed socket again")]
     [InlineData("host")]
     [InlineData("relay")]
+    [InlineData("mirror")]
     public async Task Socket_file(string role)
     {
+        _cluster.Level = ["checkpoint.store.level=background"]; // A mirror follows only hosts that have a store.
         var host = await _cluster.RunAsync(0);
         var (process, socket) = role switch
         {
@@ -42,6 +44,8 @@ public sealed class RemovedFileSpecs : IAsyncLifetime
         File.Move($"{socket}.other", socket, overwrite: true);
         await Eventually.TrueAsync("it is not ready", async () => !File.Exists(ready) && !await IsReadyAsync());
         await process.LogsAsync($"no program can connect to {socket}");
+        var primary = await (await http.GetAsync("/primary")).Content.ReadAsStringAsync();
+        Assert.DoesNotContain(socket, primary, StringComparison.Ordinal); // Redis clients do not need the socket.
         File.Delete(socket);
 
         await Eventually.TrueAsync("it is ready again", async () => File.Exists(ready) && await IsReadyAsync());
