@@ -76,6 +76,15 @@ public static class ClusterPage
             .Select(refusal => new { refusal.User, refusal.Command, At = Milliseconds(refusal.LastTime), Reason = refusal.LastReason }),
     });
 
+    /// <summary><c>/content/alarms</c>. Several hosts raise the same alarm, each with its own figures, so the first one's counts.</summary>
+    public static HttpAnswer PrivateAlarms(IEnumerable<PeerSummaries.Row> summaries) => HttpAnswer.Json(new
+    {
+        Rows = summaries.SelectMany(row => row.Summary?.Details?.PrivateAlarms ?? [], (row, alarm) => (row.Host, Alarm: alarm))
+            .GroupBy(raised => (raised.Alarm.Kind, raised.Alarm.Subject))
+            .SelectMany(same => same.Where(raised => raised.Host == same.First().Host))
+            .Select(raised => new { raised.Alarm.Kind, raised.Alarm.Subject, raised.Alarm.Text }),
+    });
+
     private static object PublicPartOf(HostId host, HostSummary summary) => new
     {
         host.Address,
@@ -86,6 +95,7 @@ public static class ClusterPage
         summary.Primaries,
         summary.BytesUsed,
         summary.BytesMax,
+        summary.Details?.ProcessBytes,
         summary.Calls,
         summary.FailedCalls,
         summary.Redis,

@@ -12,15 +12,14 @@ namespace Checkpoint.Host.Http;
 /// <code>
 ///   proof = HMAC-SHA256(secret or its page key, "P " | Host header | " " | uid of this run of the host)
 /// </code>
-/// A page proves it for one run at each address. So who takes the port of a dead host gets nothing that another host, or the next run, would accept. Who takes
-/// the port of a tunnel that has ended gets a proof for the host behind it, and can use it on that host's machine only.
+/// A proof holds for one run at one address. So who takes the port of a dead host sees no proof that another host, or the next run, would
+/// accept. Who takes the port of a tunnel that has ended gets a proof for the host behind it, and can use it on that host's machine only.
 /// </summary>
 /// <param name="secretFile">It is made when it is not there.</param>
 public sealed class ContentGuard(string secretFile)
 {
     /// <param name="isOfCluster">The request's origin is the page of one of the cluster's hosts.</param>
     /// <returns>Null when it may.</returns>
-    /// <exception cref="IOException">See <see cref="SecretFile.ReadOrMake"/>.</exception>
     public HttpAnswer? Refusal(HttpRequest request, bool isOfCluster, long uid)
     {
         if (request.At is not { } at || !IPAddress.IsLoopback(at.Address))
@@ -33,7 +32,16 @@ public sealed class ContentGuard(string secretFile)
         var proof = new byte[HMACSHA256.HashSizeInBytes];
         var isWhole = Convert.FromHexString(request.Parameter("proof"), proof, out _, out var length) == OperationStatus.Done && length == proof.Length;
         var text = Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"P {request.Host} {uid}"));
-        var secret = SecretFile.ReadOrMake(secretFile);
+        SharedSecret secret;
+        try
+        {
+            secret = SecretFile.ReadOrMake(secretFile);
+        }
+        catch (Exception e) when (e is IOException or FormatException or UnauthorizedAccessException)
+        {
+            return new HttpAnswer(503, $"the host cannot use its secret: {e.Message}\n");
+        }
+
         var isProof = secret.IsProof(proof, text) || new SharedSecret(secret.PageKey()).IsProof(proof, text);
         return isProof && isWhole ? null : new HttpAnswer(401, $"names and bytes need the secret in {secretFile}\n");
     }

@@ -14,7 +14,7 @@ namespace Checkpoint.Host.Http;
 /// </summary>
 public sealed class ContentPages(CheckpointNode node)
 {
-    /// <summary>Rows of a list; a filter finds the others.</summary>
+    /// <summary>Changes in one answer.</summary>
     private const int RowsMax = 100;
 
     private const int BytesMax = 256;
@@ -34,26 +34,28 @@ public sealed class ContentPages(CheckpointNode node)
         {
             return request.Path switch
             {
-                "/content/checkpoints" => Checkpoints(request.Parameter("filter")),
-                "/content/sections" => Sections(Incarnation(), request.Parameter("filter")),
+                "/content/checkpoints" => Checkpoints(Search()),
+                "/content/sections" => Sections(Incarnation(), Search()),
                 "/content/bytes" => Bytes(Incarnation(), Section(), Number("offset") ?? 0),
                 "/content/key" => Key(Incarnation(), Section(), Number("first") ?? 0),
                 "/content/changes" => Changes(Incarnation(), Number("after")),
-                _ => new HttpAnswer(404, "there are checkpoints, sections, bytes, key, changes and refusals\n"),
+                _ => new HttpAnswer(404, "there are checkpoints, sections, bytes, key, changes, refusals and alarms\n"),
             };
         }
         catch (Exception e) when (e is FormatException or OverflowException)
         {
-            return new HttpAnswer(400, $"{e.Message}\n");
+            return new HttpAnswer(400, "a parameter of the request is malformed\n");
         }
         catch (CheckpointException e)
         {
-            return new HttpAnswer(e.Status == AisStatus.NotExist ? 404 : 503, $"{e.Message}\n");
+            return RefusalOf(e.Status, isOfSection: request.Path == "/content/bytes");
         }
         catch (AskTimeoutException)
         {
             return new HttpAnswer(503, "the host's replication does not respond\n");
         }
+
+        NameSearch Search() => new(request.Parameter("filter"), Number("first") ?? 0);
 
         IncarnationId Incarnation() => new(Guid.Parse(request.Parameter("checkpoint")));
 
@@ -62,26 +64,47 @@ public sealed class ContentPages(CheckpointNode node)
         long? Number(string name) => request.Parameter(name) is { Length: > 0 } digits ? long.Parse(digits, NumberStyles.None, CultureInfo.InvariantCulture) : null;
     }
 
-    private HttpAnswer Checkpoints(string filter)
+    /// <summary>The agent words its reasons for programs and logs, so the page gets its own.</summary>
+    private static HttpAnswer RefusalOf(AisStatus status, bool isOfSection) => status switch
     {
-        var (count, first) = FirstOf(Ask<AgentStatus>(node.Services.Agent, new GetAgentStatus(0)).Incarnations, one => one.Name.ToString(), filter);
+        AisStatus.NotExist => new(404, isOfSection ? "the section or its checkpoint is gone\n" : "the checkpoint is gone\n"),
+        AisStatus.TryAgain or AisStatus.Timeout => new(503, "the host cannot read the checkpoint now, and the page keeps trying\n"),
+        _ => new(503, "the host cannot read the checkpoint. Look for the cause with 'checkpoint status'\n"),
+    };
+
+    private HttpAnswer Checkpoints(NameSearch search)
+    {
+        var all = Ask<AgentStatus>(node.Services.Agent, new GetAgentStatus(0)).Incarnations;
+        var (count, first, found) = search.Find(all, one => one.Name.ToString());
         return HttpAnswer.Json(new
         {
             Count = count,
-            Rows = first.Select(one => new { Id = one.Incarnation.ToString(), Name = one.Name.ToString(), one.Unlinked, one.Sections, Bytes = one.BytesUsed }),
+            First = first,
+            Step = NameSearch.RowsMax,
+            Rows = found.Select(one => new
+            {
+                Id = one.Incarnation.ToString(),
+                Name = one.Name.ToString(),
+                one.Unlinked,
+                one.Sections,
+                Bytes = one.BytesUsed,
+            }),
         });
     }
 
-    private HttpAnswer Sections(IncarnationId incarnation, string filter)
+    private HttpAnswer Sections(IncarnationId incarnation, NameSearch search)
     {
         if (node.Services.Memory.IsNearlyOver)
             return new HttpAnswer(503, "the host has no memory for a list now\n");
-        var (count, first) = FirstOf(Read<QueryResult.Listed>(incarnation, new QueryBody.List(SectionsChosen.Any, 0)).Ids, id => id.ToString(), filter);
-        var described = Describe(incarnation, first);
-        using var snapshot = node.Services.Machine?.TrySnapshot(incarnation, first);
+        var all = Read<QueryResult.Listed>(incarnation, new QueryBody.List(SectionsChosen.Any, 0)).Ids;
+        var (count, first, found) = search.Find(all, id => id.ToString());
+        var described = Describe(incarnation, found);
+        using var snapshot = node.Services.Machine?.TrySnapshot(incarnation, found);
         return HttpAnswer.Json(new
         {
             Count = count,
+            First = first,
+            Step = NameSearch.RowsMax,
             Rows = described.Select(section => new
             {
                 Id = section.Id.Length <= IdMaxBytes ? Convert.ToHexStringLower(section.Id.Bytes.Span) : null,
@@ -108,12 +131,20 @@ public sealed class ContentPages(CheckpointNode node)
     /// <param name="offset">Behind the section's end: its last bytes are shown.</param>
     private HttpAnswer Bytes(IncarnationId incarnation, SectionId id, long offset)
     {
-        if (Describe(incarnation, [id]).FirstOrDefault() is not { Size: var size })
+        if (Describe(incarnation, [id]).FirstOrDefault() is not { Size: var size, ExpirationTime: var expiration })
             return new HttpAnswer(404, "there is no such section\n");
         if (offset >= size)
             offset = Math.Max(0, size - 1) / BytesMax * BytesMax;
         var data = size == 0 ? default : Read<QueryResult.Read>(incarnation, new QueryBody.Read([new ReadElement(id, offset, Math.Min(BytesMax, size - offset))])).Data[0];
-        return HttpAnswer.Json(new { Size = size, Offset = offset, Step = BytesMax, Data = Convert.ToHexStringLower(data.Span), Text = size == 0 ? null : TextOf(incarnation, id, size) });
+        return HttpAnswer.Json(new
+        {
+            Size = size,
+            Offset = offset,
+            Step = BytesMax,
+            Data = Convert.ToHexStringLower(data.Span),
+            Text = size == 0 ? null : TextOf(incarnation, id, size),
+            Expires = expiration == AisTime.End ? (long?)null : expiration / AisTime.NanosecondsPerMillisecond,
+        });
     }
 
     /// <returns>The start of the section; null unless that is UTF-8 without control characters other than white space.</returns>
@@ -138,24 +169,6 @@ public sealed class ContentPages(CheckpointNode node)
             Rows = (tracked.Missed ?? []).OrderBy(one => one.Position).TakeLast(RowsMax)
                 .Select(one => new { one.Position, Name = NameOf(one.Change.Id), Kind = one.Change.Kind.ToString() }),
         });
-    }
-
-    /// <returns>How many names contain the filter, and the first of them in their order. No more than these are kept meanwhile.</returns>
-    private static (int Count, T[] First) FirstOf<T>(IEnumerable<T> all, Func<T, string> nameOf, string filter)
-    {
-        var (count, first) = (0, new PriorityQueue<T, string>(Comparer<string>.Create((one, other) => string.CompareOrdinal(other, one))));
-        foreach (var one in all)
-        {
-            var name = nameOf(one);
-            if (!name.Contains(filter, StringComparison.Ordinal))
-                continue;
-            if (++count > RowsMax)
-                first.EnqueueDequeue(one, name);
-            else
-                first.Enqueue(one, name);
-        }
-
-        return (count, [.. first.UnorderedItems.OrderBy(item => item.Priority, StringComparer.Ordinal).Select(item => item.Element)]);
     }
 
     private static string NameOf(SectionId id) => id.ToString() is var name && name.Length > NameMaxChars ? $"{name[..NameMaxChars]}…" : name;

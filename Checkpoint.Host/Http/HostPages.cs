@@ -57,7 +57,10 @@ public sealed class HostPages(HostState state, ContentGuard guard)
         state.Node is { } node ? _peers.Learn(node, ViewHosts().Concat(Members(node)).DistinctBy(host => host.Address)) : [];
 
     private List<PeerSummaries.Row> Summaries(CheckpointNode node, bool ofAll) =>
-        [new(node.Services.Self, OwnSummary.Of(state, node.Services), IsSilent: false), .. ofAll ? _summaries.Learn(node, ViewHosts()) : []];
+    [
+        new(node.Services.Self, OwnSummary.Of(state, node.Services), IsSilent: false),
+        .. ofAll ? _summaries.Learn(node, ViewHosts(), state.Read().Agent?.Hosts.Protocol ?? 0) : [],
+    ];
 
     private HttpAnswer Content(HttpRequest request, bool isOfCluster)
     {
@@ -67,11 +70,15 @@ public sealed class HostPages(HostState state, ContentGuard guard)
             return refusal;
         if (request.Path == "/content/refusals")
             return ClusterPage.RefusalReasons(Summaries(node, ofAll: true));
+        if (request.Path == "/content/alarms")
+            return ClusterPage.PrivateAlarms(Summaries(node, ofAll: true));
         if (!_content.TryEnter(TurnPatience))
             return new HttpAnswer(503, "the host is busy with another page's question\n");
         try
         {
-            return new ContentPages(node).Answer(request);
+            // A host that does not serve may lack what the cluster has, so it must not call that gone.
+            var answer = new ContentPages(node).Answer(request);
+            return answer.Code == 404 && state.WhyNotReady() is not null ? new HttpAnswer(503, "the host is not ready\n") : answer;
         }
         finally
         {

@@ -30,9 +30,9 @@ internal static class KeyPage
                 Elements = type == KeyType.Text ? null : CollectionPreview.Of(facts.Tag.Type, facts.Size, Read, first),
             });
         }
-        catch (WireFormatException e)
+        catch (WireFormatException)
         {
-            return new(503, $"the key cannot be read: {e.Message}\n");
+            return new(503, "the key's content does not fit its type\n");
         }
 
         ReadOnlyMemory<byte> Read(long offset, int length) => snapshot.Read(id, offset, length)!.Value.Data;

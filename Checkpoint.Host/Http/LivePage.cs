@@ -11,7 +11,10 @@ public static class LivePage
 {
     /// <summary>The last one starts the page.</summary>
     private static readonly string[] Scripts =
-        ["readings.js", "plots.js", "figures.js", "cluster.js", "summaries.js", "overview.js", "redis.js", "content.js", "rhythm.js"];
+    [
+        "readings.js", "plots.js", "figures.js", "cluster.js", "summaries.js", "overview.js", "redis.js",
+        "lock.js", "choice.js", "content.js", "rhythm.js",
+    ];
 
     /// <summary>Made when somebody asks for it.</summary>
     private static readonly Lazy<HttpAnswer> Made = new(() => Of(Text("page.html")

@@ -21,7 +21,8 @@ internal static class OwnSummary
         var calls = node.Counters.Calls.Read().ToList();
         var refusals = node.Redis.Refusals().Rows;
         var users = state.Redis is { } server ? UsersOf(server, refusals) : [];
-        var alarms = (agent?.Alarms ?? []).Concat(node.Redis.Alarms()).Select(alarm => PublicAlarms.Of(alarm, node.Self.Address));
+        var alarms = (agent?.Alarms ?? []).Concat(node.Redis.Alarms()).ToList();
+        var privateAlarms = alarms.Select(alarm => PublicAlarms.PrivateOf(alarm, node.Self.Address)).OfType<AlarmSummary>();
         return new()
         {
             Time = node.Clock.GetTimestamp(),
@@ -35,8 +36,9 @@ internal static class OwnSummary
             Redis = SumOf(users),
             Users = [.. users.OrderByDescending(user => user.Connections).Take(UsersMax)],
             Refusals = [.. refusals.OrderByDescending(row => row.LastTime).Take(RefusalsMax)],
-            Alarms = [.. alarms.Distinct().Take(AlarmsMax)],
+            Alarms = [.. alarms.Select(alarm => PublicAlarms.Of(alarm, node.Self.Address)).Distinct().Take(AlarmsMax)],
             Views = state.ViewChanges,
+            Details = new(Environment.WorkingSet, [.. privateAlarms.Take(AlarmsMax)]),
         };
     }
 

@@ -24,14 +24,16 @@ public sealed class PeerSummaries(TimeProvider clock)
     private Dictionary<HostId, Peer> _peers = [];
 
     /// <summary>It asks nobody after the host has left, when Akka would log the send as an error.</summary>
-    public IReadOnlyList<Row> Learn(CheckpointNode node, IEnumerable<HostId> view)
+    /// <param name="protocol">That of the view.</param>
+    public IReadOnlyList<Row> Learn(CheckpointNode node, IEnumerable<HostId> view, int protocol)
     {
         var cluster = Cluster.Get(node.System);
         if (cluster.IsTerminated)
             return [];
+        var query = new PeerMessage.SummaryQuery(node.Services.Self, WantsDetails: protocol >= ProtocolFor.SummaryDetails);
         return Learn(view.Where(host => host != node.Services.Self), host => node.System
             .ActorSelection($"{HostIds.AddressOf(host, cluster.SelfAddress)}/user/{SummaryActor.Name}")
-            .Ask<PeerMessage.Summary>(new PeerMessage.SummaryQuery(node.Services.Self), Patience));
+            .Ask<PeerMessage.Summary>(query, Patience));
     }
 
     /// <param name="ask">Its task fails if the host does not answer in time.</param>

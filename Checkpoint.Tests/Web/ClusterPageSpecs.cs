@@ -119,7 +119,7 @@ public sealed class ClusterPageSpecs
         using var http = new HttpClient { BaseAddress = new Uri(origin) };
         var proof = ContentGuardTests.ProofOf(TestSecret.File, $"P {http.BaseAddress.Authority} {uid}");
         Assert.DoesNotContain("safCkpt", await http.GetStringAsync("/cluster"), StringComparison.Ordinal);
-        foreach (var what in (string[])["checkpoints", "sections", "bytes", "changes", "key", "refusals"])
+        foreach (var what in (string[])["checkpoints", "sections", "bytes", "changes", "key", "refusals", "alarms"])
             await IsAsync(HttpStatusCode.Unauthorized, $"/content/{what}?checkpoint={calls}");
         await IsAsync(HttpStatusCode.BadRequest, $"/content/bytes?checkpoint={calls}&offset=-1&proof={proof}");
         await IsAsync(HttpStatusCode.BadRequest, $"/content/key?checkpoint={calls}&first=-1&proof={proof}");

@@ -5,7 +5,7 @@ const TAKEOVERS_MAX = 8;
 
 let source = location.origin; // The host whose figures are shown.
 let cluster = null;           // What that host last said at /cluster.
-const reports = new Map();    // By origin: { at, said, isAsked }.
+const reports = new Map();    // By origin: { at, said, askedAt, isAsked, lostAt }.
 const names = new Map();      // By address. For a moment after its eviction, a host is in no list.
 
 const saidBy = origin => Date.now() - reports.get(origin)?.at < FRESH ? reports.get(origin).said : null;
@@ -28,16 +28,44 @@ async function askHost(origin) {
   const report = reports.get(origin);
   if (report.isAsked) return;
   report.isAsked = true;
-  const answer = await ask(`${origin}/cluster?all=${origin === source}`);
+  const began = Date.now(), answer = await ask(`${origin}/cluster?all=${origin === source}`);
   report.isAsked = false;
+  if (isOutdated(origin, began)) return;
+  if (!answer.status) return lose(origin);
   report.at = answer.ok ? Date.now() : 0;
   if (answer.ok) {
-    report.said = JSON.parse(answer.text);
+    Object.assign(report, { said: JSON.parse(answer.text), askedAt: began, lostAt: undefined });
     keepSummaries(report.said);
   }
   for (const host of report.said?.hosts ?? []) if (host.name !== host.address) names.set(host.address, host.name);
   cluster = saidBy(source) ?? cluster;
   showCluster();
+}
+
+/** The answer to a question from before the host was lost proves nothing. */
+const isOutdated = (origin, askedAt) => askedAt < reports.get(origin)?.lostAt;
+
+/** The host does not answer. The others may not know yet, so what they say of it counts only with a summary that it has made since. */
+function lose(origin) {
+  const report = reports.get(origin);
+  report.at = 0;
+  if (report.lostAt === undefined) {
+    report.lostAt = Date.now();
+    histories.delete(report.said?.address);
+  }
+  if (origin === source) silent();
+  showCluster();
+}
+
+const lossOf = address => [...reports.values()].find(report => report.lostAt && report.said?.address === address);
+
+/** A host whose page this browser can no longer reach may still serve. */
+const isLost = address => Boolean(lossOf(address)) && !summaryOf(address);
+
+/** It compares by the host's own clock, which has gone on from its last direct answer. */
+function isFromBeforeLoss({ address, uid, time }) {
+  const loss = lossOf(address), last = loss?.said.summaries.find(summary => summary.address === address);
+  return last !== undefined && last.uid === uid && time <= last.time + loss.lostAt - loss.askedAt;
 }
 
 /** One that serves, else any that answers. */
@@ -55,6 +83,7 @@ function goTo(host) {
   if (silences.length) silences.at(-1)[1] ??= Date.now();
   $("page").dataset.figures = "old";
   delete $("page").dataset.state;
+  clearDetails();
   showCluster();
   tell(Date.now(), `Switched to ${host.name}.`);
 }
@@ -67,6 +96,7 @@ function showSource() {
 /** Up when each end that answers the page says so. If neither does, a delay that they have reported is the sign. */
 function linkOf(one, other) {
   if (!one.inView || !other.inView) return "unused";
+  if (isLost(one.address) || isLost(other.address)) return "down";
   const words = [[one, other], [other, one]].flatMap(([from, to]) => saidBy(originOf(from))?.hosts.some(host => host.address === to.address && host.linked) ?? []);
   if (words.length) return words.every(Boolean) ? "up" : "down";
   return delayOf(one, other) !== undefined && [one, other].every(host => stateOf(host)[0] !== "down") ? "up" : "unknown";

@@ -1,48 +1,36 @@
-// Checkpoints, sections, bytes and changes, for who knows the secret. It stays in this tab, as a key that no script can read again.
+// Checkpoints, sections, bytes and changes, for who knows the secret.
 
 const REST = 10; // The page rests so many times as long as the host took: long lists are asked for less often.
 const FOLLOWED_MAX = 2000; // Sections. Writes wait while the host walks through them, so more are listed only when somebody asks.
 const TYPING = 300;        // Milliseconds after the last key.
 
-const runs = new Map(); // By origin: the uid of the host that was asked there.
-let key = null;
-let chosen = {}; // { checkpoint, sections, isListed, position, section, isKey, offset, first }
 let round = 0, nextRound; // What comes for an earlier round is not shown.
 
 class Refusal extends Error {
   constructor({ status, text }, what) {
-    super(sentence(text.trim() || "the host does not answer"));
+    const words = status === 500 ? "the host has failed to answer" : text.trim(); // That answer has the text of an exception.
+    super(sentence(words || "the host does not answer"));
     Object.assign(this, { status, what });
   }
 }
 
-const fromHex = digits => Uint8Array.from(digits.match(/../g) ?? [], pair => parseInt(pair, 16));
-const toHex = data => [...data].map(one => one.toString(16).padStart(2, "0"));
-
 /** The host writes a backslash as \x5c. The page does so only where the backslash would seem to begin such an escape. */
 const readable = text => text.replace(/\\x5c(?!x[0-9a-fA-F]{2})/g, "\\");
 const filterOf = what => $(`${what}-filter`).value.replace(/\\(?!x[0-9a-fA-F]{2})/g, "\\x5c");
+const searchOf = what => ({ filter: filterOf(what), first: chosen[`${what}First`] ?? 0 });
 
-/** A name could lead to another program than the host, localhost too. */
-const isOnLoopback = () => isSecureContext && /^(127(\.\d+){3}|\[::1\])$/.test(new URL(source).hostname);
-
-/** As ContentGuard has it. */
-async function proof() {
-  const { uid } = reports.get(source).said;
-  if ((runs.get(source) ?? uid) !== uid) key = null; // Another process answers there now: the operator decides anew.
-  runs.set(source, uid);
-  const text = new TextEncoder().encode(`P ${new URL(source).host} ${uid}`);
-  return key ? toHex(new Uint8Array(await crypto.subtle.sign("HMAC", key, text))).join("") : "";
-}
+/** Undefined: a host of 0.9 does not say. */
+const expirationText = at => at === null ? "never" : at === undefined ? NONE : new Date(at).toLocaleString("sv-SE");
 
 async function askContent(what, parameters) {
-  const mine = round, answer = await ask(`${source}/content/${what}?${new URLSearchParams({ ...parameters, proof: await proof() })}`);
+  const mine = round, answer = await askWithProof(what, parameters);
   if (!answer.ok || mine !== round) throw new Refusal(answer, what);
   return JSON.parse(answer.text);
 }
 
 async function browse() {
   clearTimeout(nextRound);
+  if (JSON.stringify(history.state) !== JSON.stringify(stateOfChoice())) saveChoice();
   const mine = ++round, began = Date.now();
   try {
     if (!isOnLoopback()) {
@@ -60,24 +48,34 @@ async function browse() {
 }
 
 async function showChosen() {
-  const all = await askContent("checkpoints", { filter: filterOf("checkpoint") });
+  const all = await askContent("checkpoints", searchOf("checkpoint"));
   showList("checkpoint", all, chooseCheckpoint, row => ({ note: row.unlinked ? "unlinked" : "", more: number(row.sections) }));
   const wasAtLock = $("lock").contains(document.activeElement);
   [$("lock").hidden, $("browser").hidden] = [true, false];
   if (wasAtLock) $("checkpoint-filter").focus();
   if (saidBy(source)?.summaries && $("refusals").children.length) keepReasons(await askContent("refusals"));
+  if (saidBy(source)?.summaries && allAlarms().length) await askAlarms();
   const { checkpoint, section } = chosen;
   chosen.sections = all.rows.find(row => row.id === checkpoint)?.sections ?? chosen.sections;
   $("again").hidden = !(chosen.sections > FOLLOWED_MAX);
-  if (checkpoint && !(chosen.isListed && chosen.sections > FOLLOWED_MAX)) {
-    showChanges(await askContent("changes", { checkpoint, after: chosen.position ?? "" }));
-    const listed = await askContent("sections", { checkpoint, filter: filterOf("section") });
+  if (checkpoint && !(watched.isListed && chosen.sections > FOLLOWED_MAX)) {
+    showChanges(await askContent("changes", { checkpoint, after: watched.position ?? "" }));
+    const listed = await askContent("sections", { checkpoint, ...searchOf("section") });
     chosen.isKey ||= listed.rows.some(row => row.id === section && row.type); // A busy host may have listed it without its type before.
     showList("section", listed, chooseSection, row => ({ note: row.corrupted ? "corrupted" : row.type ?? "", more: moment(row.updated) }));
-    [$("sections-part").hidden, chosen.isListed] = [false, true];
+    [$("sections-part").hidden, watched.isListed] = [false, true];
   }
-  if (section !== undefined) await showSection(chosen);
+  if (section !== undefined) {
+    await showSection(chosen);
+    bringIntoView();
+  }
   put($("refusal"), "");
+}
+
+/** A host of 0.9 lacks this route, and the page then shows the public texts. */
+async function askAlarms() {
+  const answer = await askWithProof("alarms");
+  privateAlarms = answer.ok ? JSON.parse(answer.text).rows : [];
 }
 
 async function showSection({ checkpoint, section, isKey, offset, first }) {
@@ -86,56 +84,55 @@ async function showSection({ checkpoint, section, isKey, offset, first }) {
     showKey(found);
     if (found.elements) return;
   }
-  showBytes(await askContent("bytes", { checkpoint, section, offset }));
+  const content = await askContent("bytes", { checkpoint, section, offset });
+  if (!isKey) showFacts({ size: bytes(content.size), expires: expirationText(content.expires) });
+  showBytes(content);
 }
 
 function showRefusal({ status, message, what }) {
-  put($("refusal"), status === 401 && key ? `That is not this host's secret. ${message}` : message);
+  put($("refusal"), message);
   if (status === 401 || status === 403) {
     [$("lock").hidden, $("browser").hidden] = [status === 403, true];
     keepReasons(null);
+    privateAlarms = [];
   }
   if (status !== 404) return;
   $("bytes-part").hidden = true;
   if (what !== "bytes" && what !== "key") $("sections-part").hidden = true;
   if (what !== "changes") return;
-  chosen = {};
+  chosen = { checkpointFirst: chosen.checkpointFirst };
   tell(Date.now(), "The checkpoint is gone.", $("changes"));
 }
 
-function showList(what, { count, rows: found }, choose, columns) {
+function showList(what, { count, first = 0, step, rows: found }, choose, columns) {
   const byId = new Map(found.map((one, at) => [one.id ?? at, one]));
   rows($(`${what}-rows`), "item", [...byId.keys()], (id, row) => {
     const one = byId.get(id), button = row.querySelector("button");
     button.disabled = one.id === null;
-    button.setAttribute("aria-pressed", id === chosen[what]);
     button.onclick = () => choose(one);
     return { name: readable(one.name), size: bytes(one.bytes), ...columns(one) };
   });
-  put($(`${what}-count`), count > found.length ? `The first ${found.length} of ${counted(count, what)}.` : `${counted(count, what)}.`);
+  markChosen(what);
+  const range = first ? `${number(first + 1)} to ${number(first + found.length)}` : `The first ${found.length}`;
+  put($(`${what}-count`), count > found.length ? `${range} of ${counted(count, what)}.` : `${counted(count, what)}.`);
+  for (const [button, to] of [[$(`${what}-previous`), first - step], [$(`${what}-next`), first + step]]) {
+    button.hidden = !(count > step);
+    button.disabled = to < 0 || to >= count;
+    button.onclick = () => { listFrom(what, to); browse(); };
+  }
 }
 
-function chooseCheckpoint({ id, name, sections }) {
-  chosen = { checkpoint: id, sections };
-  $("sections-part").hidden = $("changes-part").hidden = $("bytes-part").hidden = true;
-  $("section-filter").value = "";
-  $("changes").replaceChildren();
-  put($("checkpoint-name"), readable(name));
-  browse();
-}
-
-function chooseSection({ id, name, type }) {
-  Object.assign(chosen, { section: id, isKey: Boolean(type), offset: 0, first: 0 });
-  $("bytes-part").hidden = $("key-facts").hidden = true;
-  put($("section-name"), readable(name));
-  browse();
+function listFrom(what, first) {
+  chosen[`${what}First`] = first;
+  if (what === "section") watched.isListed = false;
+  $(`${what}-rows`).closest(".list").scrollTop = 0;
 }
 
 function showChanges({ position, gap, rows: changes }) {
-  if (chosen.position === undefined) tell(Date.now(), `Watching from update ${position} on.`, $("changes"));
+  if (watched.position === undefined) tell(Date.now(), `Watching from update ${position} on.`, $("changes"));
   else if (gap) tell(Date.now(), "More has changed than is listed.", $("changes"));
   for (const change of changes) tell(Date.now(), `${readable(change.name)}: ${{ Deleted: "deleted", Expired: "expired", OwnerEnded: "its owner has ended" }[change.kind] ?? "changed"}, update ${change.position}`, $("changes"));
-  [$("changes-part").hidden, chosen.position] = [false, position];
+  [$("changes-part").hidden, watched.position] = [false, position];
 }
 
 function showBytes(content) {
@@ -170,28 +167,11 @@ function showHex({ size, offset, step, data }) {
   }
 }
 
-async function unlock(digits) {
-  key = await crypto.subtle.importKey("raw", fromHex(digits), { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
-  $("secret").value = "";
-  browse();
-}
-
-$("lock").onsubmit = event => {
-  event.preventDefault();
-  return unlock($("secret").value.trim());
-};
-
-// The link that `checkpoint serve` prints.
-if (/^#key=[0-9a-f]{64}$/.test(location.hash)) {
-  unlock(location.hash.slice("#key=".length));
-  history.replaceState(null, "", location.pathname);
-}
-
 function browseSoon() {
   clearTimeout(nextRound);
   round++;
   nextRound = setTimeout(browse, TYPING);
 }
 
-$("checkpoint-filter").oninput = browseSoon;
-$("section-filter").oninput = $("look-again").onclick = () => { chosen.isListed = false; browseSoon(); };
+for (const what of LISTS) $(`${what}-filter`).oninput = () => { listFrom(what, 0); browseSoon(); };
+$("look-again").onclick = () => { watched.isListed = false; browseSoon(); };

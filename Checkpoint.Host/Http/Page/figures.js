@@ -55,12 +55,27 @@ function noteTimes(name, at, spread) {
   note(`${name} p99`, at, quantile(spread, .99));
 }
 
+/** No figure of one host may stand under the name of another. */
+function clearDetails() {
+  for (const id of ["view", "hosts", "rate", "p50", "p99", "clients", "share", "memory"]) put($(id), NONE);
+  for (const id of ["missed", "age", "idle", "journal", "takeovers"]) put($(id), "");
+  for (const id of ["kinds", "redis-users", "spreads", "codes", "content", "peers"]) rows($(id), null, []);
+  for (const id of ["calls", "redis-part", "codes-table", "fine", "links", "alone"]) $(id).hidden = true;
+  $("hosts").className = $("used").style.width = "";
+  put($("word"), "Loading");
+  put($("why"), "Waiting for the host's metrics.");
+}
+
 function showHead(now, ago) {
-  const unheard = value(now, "checkpoint_view_hosts_unheard"), hosts = value(now, "checkpoint_view_hosts"), missing = sums(now, "checkpoint_host_missing", "host").size;
+  const lost = cluster?.hosts.filter(host => host.inView && isLost(host.address)).length ?? 0; // The page can know it before this host.
+  const unheard = Math.max(lost, value(now, "checkpoint_view_hosts_unheard") ?? 0);
+  const hosts = value(now, "checkpoint_view_hosts");
+  const missing = sums(now, "checkpoint_host_missing", "host").size;
   const used = value(now, "checkpoint_memory_used_bytes"), limit = value(now, "checkpoint_memory_limit_bytes");
   const spread = spreads(now, ago, "checkpoint_call_seconds").get("");
   put($("view"), number(value(now, "checkpoint_view_number")));
-  put($("hosts"), hosts === undefined ? NONE : `${hosts - (unheard ?? 0)} up${unheard ? `, ${unheard} not responding` : ""}${missing ? `, ${missing} missing` : ""}`);
+  const others = `${unheard ? `, ${unheard} not responding` : ""}${missing ? `, ${missing} missing` : ""}`;
+  put($("hosts"), hosts === undefined ? NONE : `${hosts - unheard} up${others}`);
   $("hosts").className = unheard || missing ? "bad" : "";
   put($("rate"), `${number(rates(now, ago, "checkpoint_call_seconds_count").get("") ?? 0)} /s`);
   put($("p50"), seconds(quantile(spread, .5)));
@@ -155,7 +170,7 @@ function showContent(now, ago) {
 function showLinks(now, ago) {
   const of = name => sums(now, name, "host"), up = of("checkpoint_link_up"), queued = of("checkpoint_link_queued_bytes"), trips = of("checkpoint_link_round_trip_seconds");
   const sent = rates(now, ago, "checkpoint_link_sent_bytes_total", "host"), received = rates(now, ago, "checkpoint_link_received_bytes_total", "host");
-  const isHeard = host => track(`${host} beats`).at(-1)?.[1] !== 0; // The connection to a host that is paused stays up.
+  const isHeard = host => !isLost(host) && track(`${host} beats`).at(-1)?.[1] !== 0; // The connection to a host that is paused stays up.
   const isWell = host => up.get(host) === 1 && isHeard(host), hosts = [...up.keys()].sort();
   rows($("peers"), "peer", hosts, (host, row) => {
     row.querySelector("[data-is=state]").className = isWell(host) ? "up" : "down";
@@ -185,8 +200,10 @@ function showWeb(peers) {
 
 function showTakeovers(now) {
   const counts = sums(now, "checkpoint_takeover_seconds_count", "phase"), spent = sums(now, "checkpoint_takeover_seconds_sum", "phase");
-  const count = counts.get("start") ?? 0, mean = phase => seconds(spent.get(phase) / counts.get(phase));
+  const count = counts.get("start") ?? 0, mean = phase => spent.get(phase) / counts.get(phase);
+  const [decided, served] = [mean("decide"), mean("decide") + mean("start")].map(seconds); // One phase follows the other.
   put($("takeovers"), count
-    ? `${counted(count, "failover")} since the host started; on average ${mean("decide")} until the new view was decided, and ${mean("start")} until it served.`
+    ? `${counted(count, "failover")} since the host started; on average the cluster served after ${served}, `
+      + `of which ${decided} passed until the new view was decided.`
     : "This host has seen no failover since it started. The view changes above may go further back.");
 }

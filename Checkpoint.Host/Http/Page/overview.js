@@ -1,10 +1,12 @@
 // The first screen: the cluster's health and totals, its hosts and links, and the changes of its view.
 /* global $, NONE, put, rows, note, number, seconds, bytes, moment, sentence, counted */
-/* global cluster, source, saidBy, originOf, nameOf, linkOf, goTo, showRedisTotals */
+/* global cluster, source, saidBy, originOf, nameOf, linkOf, goTo, isLost, showRedisTotals, readable */
 /* global sumOf, summaryOf, intervalsOf, rateOf, latencyOf, callsOf, commandsOf, clientsOf, viewChangesOf */
 
 const VIEWS_MAX = 16;
 const ICON_COLOURS = { ready: "seagreen", degraded: "orange", unready: "orange", away: "crimson" };
+
+let privateAlarms = []; // { kind, subject, text }. They need the secret.
 
 const perSecond = rate => rate === undefined ? NONE : `${number(rate)} /s`;
 const withNames = text => text.replace(/[\w.:[\]-]+:\d+/g, nameOf);
@@ -16,6 +18,12 @@ const allAlarms = () => allSummaries().flatMap(summary => summary.alarms);
 /** A sentence that begins with a host keeps the case of its name. */
 const alarmText = ({ text }) => /^\S+:\d/.test(text) ? `${withNames(text)}.` : withNames(sentence(text));
 
+/** The unlocked page has texts that name the checkpoints. A name at their beginning keeps its case. */
+function alarmTexts(alarm) {
+  const named = privateAlarms.filter(one => one.kind === alarm.kind && (!alarm.subject || one.subject === alarm.subject));
+  return named.length ? named.map(one => `${withNames(readable(one.text))}.`) : [alarmText(alarm)];
+}
+
 /** [class, words] */
 function stateOf(host) {
   const summary = summaryOf(host.address);
@@ -24,6 +32,7 @@ function stateOf(host) {
   if (hasAlarm("probation")) return ["warn", "on probation"];
   if (hasAlarm("host-slow")) return host.inView ? ["warn", "slow"] : ["down", "left as slow"];
   if (!direct) {
+    if (isLost(host.address) && host.inView) return ["down", "not responding"];
     if (!saidBy(source)) return host.address === cluster.address ? ["down", "not responding"] : ["unknown", "unknown"];
     if (cluster.view === 0) return ["unknown", "unknown"];
     if (!host.inView) return host.linked && !host.missing ? ["warn", "not in the view"] : ["down", "missing"];
@@ -43,7 +52,7 @@ function clusterTroubles() {
   });
 
   // Every host reports a slow link or host, each with its own figures.
-  const alarms = new Map(allAlarms().map(alarm => [`${alarm.kind} ${alarm.subject}`, alarmText(alarm)]));
+  const alarms = new Map(allAlarms().map(alarm => [`${alarm.kind} ${alarm.subject}`, alarmTexts(alarm).join(" ")]));
   return [...ofHosts, ...alarms.values(), ...cluster.journalAway ? ["The journal is unavailable."] : []];
 }
 
@@ -76,7 +85,7 @@ function showHealth() {
 /** The hosts whose figures are added up. None until the first answer of another host, so that one host's zeros do not pass for the cluster's. */
 function countedHosts() {
   const hosts = cluster?.hosts.filter(host => host.inView) ?? [];
-  const isAwaited = host => host.linked && !host.silent && !summaryOf(host.address);
+  const isAwaited = host => host.linked && !host.silent && !isLost(host.address) && !summaryOf(host.address);
   return summariesOf(hosts).length === 1 && hosts.some(isAwaited) ? [] : hosts;
 }
 
@@ -140,7 +149,8 @@ function showHosts() {
       clients: number(summary && clientsOf(summary)),
       blocked: number(summary?.redis.blocked),
       primaries: number(summary?.primaries),
-      memory: bytes(summary?.bytesUsed),
+      content: bytes(summary?.bytesUsed),
+      process: bytes(summary?.processBytes ?? undefined),
     };
   });
 }

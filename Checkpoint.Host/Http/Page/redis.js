@@ -47,10 +47,13 @@ function timeToLiveText(milliseconds) {
 /** A string has no elements, and is shown as any section is. */
 function showKey({ type, bytes: size, timeToLive, step, elements }) {
   const length = `${elements?.hasMore ? "over " : ""}${counted(elements?.length ?? size, UNITS[type])}`;
-  const facts = { type, length, "time to live": timeToLiveText(timeToLive), "stored size": bytes(size) };
+  showFacts({ type, length, "time to live": timeToLiveText(timeToLive), "stored size": bytes(size) });
+  if (elements) showElements(elements, step);
+}
+
+function showFacts(facts) {
   rows($("key-facts"), "fact", Object.keys(facts), name => ({ name, figure: facts[name] }));
   $("key-facts").hidden = false;
-  if (elements) showElements(elements, step);
 }
 
 function showElements({ length, first, columns, rows: elements }, step) {

@@ -79,15 +79,17 @@ async function look() {
   const began = Date.now(), asked = source;
   const [metrics, ready] = await Promise.all([ask(`${asked}/metrics`), ask(`${asked}/readyz`)]);
   try {
-    if (asked !== source) return;
+    if (asked !== source || isOutdated(asked, began)) return;
     forget();
-    if (metrics.ok && ready.status) answered(metrics.text, ready); else silent();
+    if (metrics.ok && ready.status) answered(metrics.text, ready); else lose(asked);
     for (const node of document.querySelectorAll(".span")) put(node, minutes() === 1 ? "1 minute" : `${minutes()} minutes`);
   } finally {
     setTimeout(look, Math.max(PAUSE_MIN, PERIOD - (Date.now() - began))); // Whatever was wrong with one look, there is a next one.
   }
 }
 
+showChoice(history.state);
+followLink();
 look();
 askHosts();
 setInterval(askHosts, PERIOD);

@@ -1,5 +1,5 @@
 // The summaries of all hosts, and the rates that follow from two of them.
-/* global FRESH, READINGS_MAX, PERIOD, quantile */
+/* global FRESH, READINGS_MAX, PERIOD, quantile, isFromBeforeLoss */
 
 const histories = new Map(); // By address: the recent summaries of one run of that host, the oldest first.
 
@@ -8,6 +8,7 @@ const sumOf = (items, figure = item => item) => items.reduce((sum, item) => sum 
 /** A summary can come twice, from its own host and through another one. One that follows another too closely would give a noisy rate. */
 function keepSummaries({ summaries, callBounds }) {
   for (const summary of summaries) {
+    if (isFromBeforeLoss(summary)) continue;
     const isRecent = old => old.uid === summary.uid && summary.time - old.time < READINGS_MAX * PERIOD;
     const history = (histories.get(summary.address) ?? []).filter(isRecent);
     if (!history.length || summary.time - history.at(-1).time > PERIOD / 2) history.push({ ...summary, callBounds, receivedAt: Date.now() });

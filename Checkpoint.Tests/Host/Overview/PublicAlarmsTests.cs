@@ -18,4 +18,11 @@ public sealed class PublicAlarmsTests
         Assert.Equal(subject, shown.Subject);
         Assert.DoesNotContain("payroll", shown.Text, StringComparison.Ordinal);
     }
+
+    [Theory(DisplayName = "The unlocked page gets what the public text omits, and learns which host \"this host\" is")]
+    [InlineData(Alarm.DatabaseFull, "the Redis database payroll takes 9 of 10 MiB", "the Redis database payroll takes 9 of 10 MiB")]
+    [InlineData(Alarm.LevelDiffers, "payroll differs from this host's level", "a:1: payroll differs from this host's level")]
+    [InlineData(Alarm.StoreFailing, "the disk is full", null)]
+    public void Unlocked(string kind, string what, string? shown) =>
+        Assert.Equal(shown, PublicAlarms.PrivateOf(new(kind, what, "", []), "a:1")?.Text);
 }

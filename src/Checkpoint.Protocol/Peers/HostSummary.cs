@@ -30,13 +30,22 @@ public sealed record HostSummary
     /// <summary>The Redis users with the most connections.</summary>
     public IReadOnlyList<UserSummary> Users { get; init; } = [];
 
-    /// <summary>The most recent ones. Their reasons are the only part of a summary that can name a key or a checkpoint.</summary>
+    /// <summary>The most recent ones. Their reasons can name a key or a checkpoint, so they need the secret.</summary>
     public IReadOnlyList<SessionProtocol.RedisRefusalRow> Refusals { get; init; } = [];
 
     public IReadOnlyList<AlarmSummary> Alarms { get; init; } = [];
 
     public IReadOnlyList<ViewChange> Views { get; init; } = [];
+
+    /// <summary>Null if the question has not asked for them.</summary>
+    public HostDetails? Details { get; init; }
 }
+
+/// <param name="ProcessBytes">The resident memory of the host's process.</param>
+/// <param name="PrivateAlarms">
+/// The whole texts of the alarms whose public text omits something. They need the secret. Their subject can be a checkpoint.
+/// </param>
+public sealed record HostDetails(long ProcessBytes, IReadOnlyList<AlarmSummary> PrivateAlarms);
 
 /// <param name="Blocked">The connections that wait in a blocking command.</param>
 public sealed record UserSummary(string Name, int Connections, int Blocked, long Commands, long Refused);

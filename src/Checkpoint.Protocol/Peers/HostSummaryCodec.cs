@@ -22,9 +22,13 @@ internal static class HostSummaryCodec
         RedisReportCodec.Write(to, new SessionProtocol.RedisRefusals(summary.Refusals));
         to.List(summary.Alarms, WriteAlarm);
         to.List(summary.Views, WriteView);
+        if (summary.Details is not { } details)
+            return;
+        to.I64(details.ProcessBytes);
+        to.List(details.PrivateAlarms, WriteAlarm);
     }
 
-    public static HostSummary Read(ref WireReader from) => new()
+    public static HostSummary Read(ref WireReader from, bool hasDetails) => new()
     {
         Time = from.I64(),
         WhyNotReady = from.OptionalText(),
@@ -37,9 +41,12 @@ internal static class HostSummaryCodec
         Redis = ReadUser(ref from),
         Users = from.List(UserMinBytes, ReadUser),
         Refusals = RedisReportCodec.ReadRefusals(ref from).Rows,
-        Alarms = from.List(AlarmMinBytes, static (ref from) => new AlarmSummary(from.Text(), from.OptionalText(), from.Text())),
+        Alarms = from.List(AlarmMinBytes, ReadAlarm),
         Views = from.List(ViewMinBytes, static (ref from) => new ViewChange(from.I64(), from.I64(), from.Bool(), from.Text())),
+        Details = hasDetails ? new(from.I64(), from.List(AlarmMinBytes, ReadAlarm)) : null,
     };
+
+    private static AlarmSummary ReadAlarm(ref WireReader from) => new(from.Text(), from.OptionalText(), from.Text());
 
     private static UserSummary ReadUser(ref WireReader from) => new(from.Text(), from.I32(), from.I32(), from.I64(), from.I64());
 

@@ -28,6 +28,8 @@ public static class PeerMessageCodec
         TurnWanted = 14,
         SummaryQuery = 15,
         Summary = 16,
+        DetailedSummaryQuery = 17,
+        DetailedSummary = 18,
     }
 
     public static byte[] Encode(PeerMessage message)
@@ -111,11 +113,11 @@ public static class PeerMessageCodec
                 to.Section(turn.Key);
                 to.I32(turn.Losses);
                 break;
-            case SummaryQuery:
-                Begin(Kind.SummaryQuery);
+            case SummaryQuery query:
+                Begin(query.WantsDetails ? Kind.DetailedSummaryQuery : Kind.SummaryQuery);
                 break;
             case Summary summary:
-                HostSummaryCodec.Write(Begin(Kind.Summary), summary.Figures);
+                HostSummaryCodec.Write(Begin(summary.Figures.Details is null ? Kind.Summary : Kind.DetailedSummary), summary.Figures);
                 break;
             default:
                 throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
@@ -162,8 +164,9 @@ public static class PeerMessageCodec
             Kind.Subscribers => new Subscribers(sender, from.Host(), from.I64(), from.Bool(), from.List(CountMinBytes, ReadCount)),
             Kind.SubscribersConfirmed => new SubscribersConfirmed(sender, from.Host(), from.I64()),
             Kind.TurnWanted => new TurnWanted(sender, from.Name(), from.Section(), from.I32()),
-            Kind.SummaryQuery => new SummaryQuery(sender),
-            Kind.Summary => new Summary(sender, HostSummaryCodec.Read(ref from)),
+            Kind.SummaryQuery or Kind.DetailedSummaryQuery => new SummaryQuery(sender, WantsDetails: kind == Kind.DetailedSummaryQuery),
+            Kind.Summary => new Summary(sender, HostSummaryCodec.Read(ref from, hasDetails: false)),
+            Kind.DetailedSummary => new Summary(sender, HostSummaryCodec.Read(ref from, hasDetails: true)),
             _ => throw new WireFormatException($"{(byte)kind} is not a kind of message between the actors of hosts"),
         };
     }

@@ -27,6 +27,9 @@ public static class ProtocolFor
     /// <summary>The flag in the close of a handle that a lost session has kept until a reattachment.</summary>
     internal const int ReplacedHandles = 11;
 
+    /// <summary>The question for a summary with <see cref="HostDetails"/>, and its answer.</summary>
+    internal const int SummaryDetails = 11;
+
     /// <summary>The message that tells a new host of a relay's clean stop.</summary>
     internal const int StoppedRelays = 11;
 
