@@ -17,6 +17,7 @@ EXTREME_SOURCES := $(sort $(wildcard extreme/*.c)) kit/vendor.c kit/command.c
 COMPARE_SOURCES := $(sort $(wildcard compare/*.c))
 # Programs that link the library as an application would.
 APPLICATIONS = $(addprefix $(OUT)/,threads soak golden_calls refusals hot_path frames ahead farewell profiles timeouts commands)
+APPLICATIONS += $(OUT)/standby $(OUT)/daemon
 # The oldest name of openais is also OpenSAF's, so it has a folder that no program searches by accident.
 OPENAIS_CKPT = libSaCkpt.so.3.0.0 libSaCkpt.so.2.0.0 openais-0.70/libSaCkpt.so.1.0.0
 OPENAIS_CLM = libSaClm.so.3.0.0 libSaClm.so.2.0.0 libSaClm.so.1.0.0
@@ -51,6 +52,10 @@ FLAGS_compare = -Iinclude
 flags_of = $(FLAGS_$(firstword $(subst /, ,$1)))
 
 include kit/rules.mk
+
+ifeq ($(shell echo __SIZEOF_POINTER__ | $(CC) $(FLAGS) -E -P -x c - | tail -n 1),4)
+$(error The libraries cannot be built for 32 bits: they have only the 64-bit ABIs of OpenSAF, openais and Linux-HA)
+endif
 
 # --- the libraries ---
 
@@ -100,8 +105,8 @@ WITH_LIBRARY = -L$(OUT) -lSaCkpt -Wl,-rpath,'$$ORIGIN'
 # The fake host encodes its messages with the library's own code.
 FAKE_HOST = $(call objects_of,tests/fake_host.c src/wire/frame.c src/wire/message.c src/wire/wire.c)
 
-$(OUT)/hot_path $(OUT)/frames: $(OBJECTS)/tests/allocations.o
-$(OUT)/frames $(OUT)/ahead $(OUT)/farewell $(OUT)/timeouts: $(FAKE_HOST)
+$(OUT)/hot_path $(OUT)/frames $(OUT)/standby: $(OBJECTS)/tests/allocations.o
+$(OUT)/frames $(OUT)/ahead $(OUT)/farewell $(OUT)/timeouts $(OUT)/standby $(OUT)/daemon: $(FAKE_HOST)
 $(OUT)/profiles $(OUT)/timeouts: $(OBJECTS)/src/base/profile.o
 $(APPLICATIONS): $(OUT)/%: $(OBJECTS)/tests/%.o $(OUT)/libSaCkpt.so $(LINK_INPUTS)
 	$(call link,$(WITH_LIBRARY))

@@ -159,6 +159,39 @@ static void a_partial_write_during_a_comparison(void)
     dispatch("a gap, and a partial write before the section is listed");
 }
 
+/* The page was made between the deletion, which the gap hides, and the creation. */
+static void a_creation_without_data_during_a_comparison(void)
+{
+    start("ab");
+    tracker_on_gap(tracker, ++position);
+    tracker_next_request(tracker);
+    update(TOLD_CREATED, "a", 0, 0, false);
+    update(TOLD_CREATED, "c", 0, 0, false);
+    list("b", 1);
+    dispatch("a missed deletion of a, and creations of a and c without data");
+
+    start("");
+    tracker_on_gap(tracker, ++position);
+    tracker_on_failed_read(tracker, id_of("a"));
+    tracker_next_request(tracker);
+    update(TOLD_CREATED, "a", 0, 0, false);
+    list("", 1);
+    tracker_on_readable(tracker);
+    dispatch("a failed read of a, and its creation without data");
+}
+
+static void empty_sections_that_come_and_go(void)
+{
+    start("a");
+    for (int i = 0; i < 1000; i++) {
+        char id[8];
+        (void)snprintf(id, sizeof id, "%d", i);
+        update(TOLD_CREATED, id, 0, 0, false);
+        delete(id);
+    }
+    dispatch("a thousand empty sections that came and went unseen");
+}
+
 static void failures(void)
 {
     start("ab");
@@ -185,6 +218,8 @@ int main(void)
     a_read_that_a_deletion_overtakes();
     own_updates();
     a_partial_write_during_a_comparison();
+    a_creation_without_data_during_a_comparison();
+    empty_sections_that_come_and_go();
     failures();
     tracker_destroy(tracker);
     return 0;

@@ -52,6 +52,21 @@ public sealed class ScriptTests
         Assert.Equal(29, run.Out.Split('\n').Count(line => line.StartsWith("ok: ", StringComparison.Ordinal)));
     }
 
+    [Fact(DisplayName = "A build for 32 bits stops with that reason")]
+    public async Task Narrow_target()
+    {
+        NativeBuild.RequireCompiler();
+        var folder = Directory.CreateTempSubdirectory("ckpt-narrow-");
+        string[] arguments = [Repository.PathOf("Checkpoint.Native/build.sh"), "library", folder.FullName];
+
+        // The option -m32 would do the same, but only on x86.
+        var run = await NativeRun.OfAsync("bash", arguments, "", Patience, ("CFLAGS", "-U__SIZEOF_POINTER__ -D__SIZEOF_POINTER__=4"));
+        folder.Delete(recursive: true);
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains("The libraries cannot be built for 32 bits", run.Error, StringComparison.Ordinal);
+    }
+
     private static Task<NativeRun> RunAsync(string script, params string[] arguments) =>
         NativeRun.OfAsync("bash", [Repository.PathOf(Path.Combine("Checkpoint.Native", script)), .. arguments], socket: "", Patience);
 }

@@ -18,6 +18,9 @@ public sealed class TrackerTests
             own creations:
             another program has deleted b during a reconnect: b=0+0
             a gap, and a partial write before the section is listed: a=4+2 a=0+10
+            a missed deletion of a, and creations of a and c without data: a=0+0
+            a failed read of a, and its creation without data: a=0+0
+            a thousand empty sections that came and went unseen: 0=0+0 1=0+0 2=0+0 3=0+0
             after a failed read:
             when reads work again: b=0+10 a=0+10
             after a failed iteration: a=0+10

@@ -4,15 +4,25 @@
 
 #include <pthread.h>
 
+#include "calls/reentry.h"
+
 #define EXPORTED __attribute__((visibility("default")))
 
-#define WITHOUT_CANCELLATION(call)                                  \
-    do {                                                            \
-        int cancel_state;                                           \
+/* `reentered` takes the place of the call in a signal handler that has interrupted another one. */
+#define RETURN_GUARDED_OR(call, reentered)                             \
+    do {                                                               \
+        if (reentry_is_inside())                                       \
+            return (reentered);                                        \
+        int cancel_state;                                              \
         pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancel_state); \
-        __typeof__(call) outcome = (call);                          \
-        pthread_setcancelstate(cancel_state, NULL);                 \
-        return outcome;                                             \
+        reentry_enter();                                               \
+        __typeof__(call) outcome = (call);                             \
+        reentry_leave();                                               \
+        pthread_setcancelstate(cancel_state, NULL);                    \
+        return outcome;                                                \
     } while (0)
+
+/* With TRY_AGAIN, the handler would try for ever. */
+#define WITHOUT_CANCELLATION(call) RETURN_GUARDED_OR(call, SA_AIS_ERR_LIBRARY)
 
 #endif

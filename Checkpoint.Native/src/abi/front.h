@@ -29,7 +29,7 @@ EXPORTED SaAisErrorT saCkptDispatch(SaCkptHandleT ckptHandle, SaDispatchFlagsT d
 
 EXPORTED SaAisErrorT saCkptFinalize(SaCkptHandleT ckptHandle)
 {
-    WITHOUT_CANCELLATION(ckpt_finalize(ckptHandle));
+    RETURN_GUARDED_OR(ckpt_finalize(ckptHandle), reentry_finalize(ckptHandle));
 }
 
 EXPORTED SaAisErrorT saCkptCheckpointOpen(

@@ -35,7 +35,7 @@ EXPORTED SaAisErrorT saClmDispatch(SaClmHandleT clmHandle, SaDispatchFlagsT disp
 
 EXPORTED SaAisErrorT saClmFinalize(SaClmHandleT clmHandle)
 {
-    WITHOUT_CANCELLATION(ckpt_finalize(clmHandle));
+    RETURN_GUARDED_OR(ckpt_finalize(clmHandle), reentry_finalize(clmHandle));
 }
 
 EXPORTED SaAisErrorT saClmClusterTrackStop(SaClmHandleT clmHandle)

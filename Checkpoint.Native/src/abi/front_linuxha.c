@@ -11,7 +11,7 @@ const struct flavour flavour = {.major = 2, .minor = 2, .profile = PROFILE_STRIC
     EXPORTED int front_##name(__VA_ARGS__) __asm__(#name); \
     int front_##name(__VA_ARGS__)                            \
     {                                                        \
-        WITHOUT_CANCELLATION(ha_code(call));                 \
+        RETURN_GUARDED_OR(ha_code(call), ha_code(SA_AIS_ERR_LIBRARY)); \
     }
 
 FUNCTION(saCkptInitialize, ha_initialize(library, callbacks, version),

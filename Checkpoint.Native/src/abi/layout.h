@@ -4,8 +4,8 @@
 
 #include <stddef.h>
 
-#define SIZE(type, bytes) _Static_assert(sizeof(void *) != 8 || sizeof(type) == (bytes), #type)
+#define SIZE(type, bytes) _Static_assert(sizeof(type) == (bytes), #type)
 #define FIELD(type, field, offset, bytes) \
-    _Static_assert(sizeof(void *) != 8 || (offsetof(type, field) == (offset) && sizeof(__typeof__(((type *)0)->field)) == (bytes)), #type "." #field)
+    _Static_assert(offsetof(type, field) == (offset) && sizeof(__typeof__(((type *)0)->field)) == (bytes), #type "." #field)
 
 #endif

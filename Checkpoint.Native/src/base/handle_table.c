@@ -138,17 +138,34 @@ static struct slot *find_slot(uint64_t handle)
     return slot->handle == handle && atomic_load(&slot->object) != NULL ? slot : NULL;
 }
 
-struct object *handle_find(uint64_t handle, enum handle_kind kind)
+/* With the lock. */
+static struct object *retain_found(uint64_t handle, enum handle_kind kind)
 {
-    if ((handle >> SLOT_BITS & ((1U << KIND_BITS) - 1)) != kind)
-        return NULL;
-    pthread_mutex_lock(&table_lock);
-    struct slot *slot = find_slot(handle);
+    struct slot *slot = (handle >> SLOT_BITS & ((1U << KIND_BITS) - 1)) == kind ? find_slot(handle) : NULL;
     struct object *object = slot == NULL ? NULL : atomic_load(&slot->object);
     if (object != NULL)
         object_retain(object);
+    return object;
+}
+
+struct object *handle_find(uint64_t handle, enum handle_kind kind)
+{
+    pthread_mutex_lock(&table_lock);
+    struct object *object = retain_found(handle, kind);
     pthread_mutex_unlock(&table_lock);
     return object;
+}
+
+bool handle_try_find(uint64_t handle, enum handle_kind kind, struct object **object)
+{
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec++;
+    if (pthread_mutex_timedlock(&table_lock, &until) != 0)
+        return false;
+    *object = retain_found(handle, kind);
+    pthread_mutex_unlock(&table_lock);
+    return true;
 }
 
 bool handle_revoke(struct object *object)

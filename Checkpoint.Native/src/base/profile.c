@@ -5,23 +5,32 @@
 
 #include "base/deadline.h"
 
+static bool read_name(const char *name, enum profile *profile)
+{
+    static const char *const names[] = {[PROFILE_STRICT] = "strict", [PROFILE_OPENSAF] = "opensaf", [PROFILE_OPENAIS] = "openais"};
+    for (enum profile known = PROFILE_STRICT; name != NULL && known <= PROFILE_OPENAIS; known++)
+        if (strcmp(name, names[known]) == 0) {
+            *profile = known;
+            return true;
+        }
+    return false;
+}
+
+bool profile_is_name(const char *text)
+{
+    enum profile profile;
+    return read_name(text, &profile);
+}
+
 enum profile profile_of_environment(void)
 {
-    const char *name = getenv("CHECKPOINT_PROFILE");
-    if (name == NULL || flavour.has_own_rules)
-        return flavour.profile;
-    if (strcmp(name, "strict") == 0)
-        return PROFILE_STRICT;
-    if (strcmp(name, "opensaf") == 0)
-        return PROFILE_OPENSAF;
-    if (strcmp(name, "openais") == 0)
-        return PROFILE_OPENAIS;
-    return flavour.profile;
+    enum profile named;
+    return !flavour.has_own_rules && read_name(getenv("CHECKPOINT_PROFILE"), &named) ? named : flavour.profile;
 }
 
 bool creates_as_openais_070(void)
 {
-    return flavour.is_openais_070 && getenv("CHECKPOINT_PROFILE") == NULL;
+    return flavour.is_openais_070 && !profile_is_name(getenv("CHECKPOINT_PROFILE"));
 }
 
 bool version_is_supported(enum profile profile, const SaVersionT *requested)

@@ -82,6 +82,8 @@ struct rules {
 /* The profile of the environment, or the flavour's. The host may name another one in its welcome; this one holds where no host is known. */
 enum profile profile_of_environment(void);
 
+bool profile_is_name(const char *text);
+
 /* Checkpoints get a default section beside the named ones, and take ids of any size. A profile in the environment turns this off. */
 bool creates_as_openais_070(void);
 

@@ -3,6 +3,7 @@
 
 #include "calls/core.h"
 #include "calls/fork.h"
+#include "calls/reentry.h"
 #include "session/async.h"
 #include "session/callbacks.h"
 #include "session/checkpoint.h"
@@ -13,6 +14,8 @@ struct dispatch {
     int cancel_state;
     bool tracks;
     arrival_function arrival;
+    /* The lock was not taken again, because the handle is given up. */
+    bool is_unlocked;
 };
 
 static void call_back(const struct dispatch *dispatch)
@@ -75,9 +78,11 @@ static bool run_callback(struct dispatch *dispatch)
     callback->client = dispatch->client;
     callback->outer = pthread_getspecific(innermost);
     bool is_noted = pthread_setspecific(innermost, callback) == 0;
+    reentry_leave();
     pthread_setcancelstate(dispatch->cancel_state, NULL);
     call_back(dispatch);
     pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL);
+    reentry_enter();
     bool is_child = fork_generation() != generation;
     if (is_noted && !is_child)
         give_back_up_to(pthread_getspecific(innermost), callback);
@@ -86,23 +91,30 @@ static bool run_callback(struct dispatch *dispatch)
     return !is_child;
 }
 
-static void cancelled_in_wait(void *argument)
+static void cancelled_in_wait(void *client)
 {
-    struct dispatch *dispatch = argument;
-    /* A signal that was meant for somebody may have come here. */
-    pthread_cond_broadcast(&dispatch->client->callback_queued);
-    pthread_mutex_unlock(&dispatch->client->lock);
-    client_release(dispatch->client);
+    client_release(client);
 }
 
-/* With the lock. The only place besides callbacks where a thread may be cancelled: it holds nothing else here. */
+/* With the lock. The only place besides callbacks where a thread may be cancelled: it holds nothing else here. It may wake too early. */
 static void wait_for_callback(struct dispatch *dispatch)
 {
-    pthread_cleanup_push(cancelled_in_wait, dispatch);
+    struct client *client = dispatch->client;
+    atomic_fetch_add(&client->idle_dispatchers, 1);
+    pthread_mutex_unlock(&client->lock);
+    reentry_leave();
+    pthread_cleanup_push(cancelled_in_wait, client);
     pthread_setcancelstate(dispatch->cancel_state, NULL);
-    pthread_cond_wait(&dispatch->client->callback_queued, &dispatch->client->lock);
+    if (!atomic_load(&client->is_given_up))
+        sem_wait(&client->callback_queued);
     pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, NULL);
     pthread_cleanup_pop(0);
+    reentry_enter();
+
+    /* The thread that gave the handle up may hold the lock, and wait for this one to end. */
+    dispatch->is_unlocked = atomic_load(&client->is_given_up);
+    if (!dispatch->is_unlocked)
+        pthread_mutex_lock(&client->lock);
 }
 
 /* False when the callback is no longer due: it was merged with another one, or tracking has ended. With the lock. */
@@ -128,6 +140,8 @@ static SaAisErrorT run_all(struct dispatch *dispatch, SaDispatchFlagsT flags)
         dispatch->callback = callbacks_take(client, last);
         if (dispatch->callback == NULL && flags == SA_DISPATCH_BLOCKING) {
             wait_for_callback(dispatch);
+            if (dispatch->is_unlocked)
+                return SA_AIS_OK;
             continue;
         }
         if (dispatch->callback == NULL)
@@ -157,8 +171,10 @@ static SaAisErrorT dispatch_on(struct client *client, SaDispatchFlagsT flags, in
     SaAisErrorT error = before == SA_AIS_OK ? run_all(&dispatch, flags) : before;
     if (fork_generation() != generation)
         return SA_AIS_ERR_LIBRARY;
-    callbacks_remind(client);
-    pthread_mutex_unlock(&client->lock);
+    if (!dispatch.is_unlocked) {
+        callbacks_remind(client);
+        pthread_mutex_unlock(&client->lock);
+    }
     client_release(client);
     /* Finalized meanwhile: that is how BLOCKING ends. */
     return before == SA_AIS_OK && error == SA_AIS_ERR_BAD_HANDLE ? SA_AIS_OK : error;

@@ -28,7 +28,7 @@ void exchange_destroy(struct exchange *exchange)
     free(exchange->call.owned);
 }
 
-static SaAisErrorT standing_of(const struct target *target)
+SaAisErrorT exchange_standing(const struct target *target)
 {
     SaAisErrorT standing = client_standing(target->client);
     if (standing != SA_AIS_OK)
@@ -53,7 +53,7 @@ static SaAisErrorT wait_until_ready(const struct target *target, int64_t deadlin
 {
     struct client *client = target->client;
     for (bool in_time = true;;) {
-        SaAisErrorT standing = standing_of(target);
+        SaAisErrorT standing = exchange_standing(target);
         if (standing != SA_AIS_OK)
             return standing;
         bool is_attached = target->checkpoint == NULL || target->checkpoint->attachment == ATTACHED;
@@ -196,7 +196,7 @@ static SaAisErrorT attempt(
         *again = true;
         return SA_AIS_ERR_TRY_AGAIN;
     case CALL_LOST:
-        error = standing_of(target);
+        error = exchange_standing(target);
         if (hides_a_change(error, request, deadline))
             return SA_AIS_ERR_TIMEOUT;
         if (error != SA_AIS_OK)

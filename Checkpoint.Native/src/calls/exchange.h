@@ -20,6 +20,9 @@ struct exchange {
     uint8_t buffer[CALL_INLINE];
 };
 
+/* OK, or why no request about the target can work any more. With the lock. */
+SaAisErrorT exchange_standing(const struct target *target);
+
 void exchange_init(struct exchange *exchange);
 
 /*

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/deadline.h"
+#include "base/variables.h"
 #include "calls/core.h"
 #include "session/async.h"
 #include "session/callbacks.h"
@@ -65,7 +66,7 @@ static void end_everything(struct client *client)
     callbacks_cancel(client, NULL);
     calls_lose_all(client);
     pthread_cond_broadcast(&client->changed);
-    pthread_cond_broadcast(&client->callback_queued);
+    callbacks_wake_dispatchers(client);
     pthread_mutex_unlock(&client->lock);
 }
 
@@ -98,6 +99,7 @@ SaAisErrorT ckpt_initialize(SaCkptHandleT *out, const struct functions *function
 {
     if (out == NULL || version == NULL)
         return SA_AIS_ERR_INVALID_PARAM;
+    variables_check();
     SaVersionT requested = *version;
     const SaVersionT highest = {'B', flavour.major, flavour.minor};
     enum profile profile = profile_of_environment();

@@ -1,7 +1,7 @@
 #include "base/deadline.h"
 #include "base/name.h"
 #include "calls/handle_call.h"
-#include "calls/tracked_reads.h"
+#include "calls/takeover.h"
 
 /* A command of a handle and nothing else, with an answer without a result. */
 static SaAisErrorT perform_plain(struct handle_call *call)
@@ -111,7 +111,7 @@ SaAisErrorT ckpt_active_replica_set(SaCkptCheckpointHandleT handle)
     call.request.changes = true;
     error = perform_plain(&call);
     if (error == SA_AIS_OK)
-        tracked_takeover(call.checkpoint);
+        error = takeover_complete(call.checkpoint);
     return handle_call_end(&call, error);
 }
 

@@ -159,10 +159,21 @@ static void tell_tracker(struct handle_call *call, const SaCkptIOVectorElementT 
             tracked_read_done(call->checkpoint, id_of(&vector[i]), ticket);
         else if (error == SA_AIS_ERR_NOT_EXIST && named == (int64_t)i)
             tracked_read_missing(call->checkpoint, id_of(&vector[i]), ticket);
-        else if (named < 0 && tracked_error_passes(error))
-            tracked_read_failed(call->checkpoint, id_of(&vector[i]));
+        else if ((named < 0 || error == SA_AIS_ERR_NO_MEMORY) && tracked_error_passes(error))
+            tracked_read_failed(call->checkpoint, id_of(&vector[i]), error);
     }
     pthread_mutex_unlock(&call->client->lock);
+}
+
+/* For a read whose request could not be built. It has given its handle back already. */
+static void tell_unsent(SaCkptCheckpointHandleT handle, const SaCkptIOVectorElementT *vector, SaUint32T count)
+{
+    struct handle_call call;
+    if (is_too_long(count) || handle_call_begin(&call, handle) != SA_AIS_OK)
+        return;
+    exchange_init(&call.exchange);
+    tell_tracker(&call, vector, count, SA_AIS_ERR_NO_MEMORY, 0);
+    handle_call_abandon(&call);
 }
 
 /* Without a call, where the host shows the section; false when it has to be asked. */
@@ -183,7 +194,10 @@ static bool read_shown(const struct handle_call *call, SaCkptIOVectorElementT *e
         && shown_read(&client->shown, &key, &range, &bytes);
     if (is_found) {
         *error = deliver(element, &bytes, &is_new);
-        tracked_read_done(checkpoint, id_of(element), tracked_read_ticket(checkpoint));
+        if (*error == SA_AIS_OK)
+            tracked_read_done(checkpoint, id_of(element), tracked_read_ticket(checkpoint));
+        else
+            tracked_read_failed(checkpoint, id_of(element), *error);
     }
     pthread_mutex_unlock(&client->lock);
     return is_found;
@@ -201,8 +215,10 @@ static SaAisErrorT read_all(SaCkptCheckpointHandleT handle, SaCkptIOVectorElemen
         return error;
     }
     error = begin_request(&call, vector, count);
-    if (error != SA_AIS_OK)
+    if (error != SA_AIS_OK) {
+        tell_unsent(handle, vector, count);
         return error;
+    }
     uint64_t bytes = 0;
     put_elements(&call, vector, count);
     for (SaUint32T i = 0; i < count; i++) {
@@ -212,11 +228,11 @@ static SaAisErrorT read_all(SaCkptCheckpointHandleT handle, SaCkptIOVectorElemen
     call.request.repeatable = true;
     uint64_t ticket = take_ticket(&call);
     error = handle_call_perform(&call, ckpt_data_limit(call.client, bytes));
-    tell_tracker(&call, vector, count, error, ticket);
     if (error == SA_AIS_OK)
         error = take_data(&call.exchange, vector, count, index);
     else if (error == (SaAisErrorT)call.exchange.answer.status)
         tell_index(index, call.exchange.answer.erroneous_index);
+    tell_tracker(&call, vector, count, error, ticket);
     return handle_call_end(&call, error);
 }
 

@@ -12,14 +12,10 @@ uint64_t tracked_read_ticket(const struct checkpoint *checkpoint);
 /* The read has returned this section. With the lock, as the next three. */
 void tracked_read_done(struct checkpoint *checkpoint, struct section_id id, uint64_t ticket);
 void tracked_read_missing(struct checkpoint *checkpoint, struct section_id id, uint64_t ticket);
-void tracked_read_failed(struct checkpoint *checkpoint, struct section_id id);
+void tracked_read_failed(struct checkpoint *checkpoint, struct section_id id, SaAisErrorT error);
 void tracked_iteration_failed(struct checkpoint *checkpoint);
 
 /* Whether a read or an iteration with this error may work later, although the program can take it for a missing section or the end. */
 bool tracked_error_passes(SaAisErrorT error);
-
-/* The handle has set the active replica. Its callbacks are due when this returns, so that one more dispatch completes a takeover.
- * Without the lock. */
-void tracked_takeover(struct checkpoint *checkpoint);
 
 #endif

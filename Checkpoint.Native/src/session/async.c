@@ -164,6 +164,7 @@ void async_track(struct checkpoint *checkpoint)
     if (async == NULL)
         return;
     async->tracker_request = kind;
+    async->not_before = kind == REQUEST_PROBE ? checkpoint->probe_not_before : 0;
     async->is_awaited = kind == REQUEST_SUBSCRIBE || (kind == REQUEST_PAGE && tracker_is_starting(checkpoint->tracker));
     checkpoint->is_tracker_asking = true;
     async_start(client, async);

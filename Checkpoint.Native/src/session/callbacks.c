@@ -33,6 +33,12 @@ static void raise_selection(struct client *client)
     descriptor_raise(&client->selection);
 }
 
+void callbacks_wake_dispatchers(struct client *client)
+{
+    for (unsigned idle = atomic_exchange(&client->idle_dispatchers, 0); idle > 0; idle--)
+        sem_post(&client->callback_queued);
+}
+
 void callbacks_push(struct client *client, struct callback *callback, SaAisErrorT error)
 {
     callback->error = error;
@@ -48,7 +54,7 @@ void callbacks_push(struct client *client, struct callback *callback, SaAisError
     else
         client->callback_count++;
     raise_selection(client);
-    pthread_cond_signal(&client->callback_queued);
+    callbacks_wake_dispatchers(client);
 }
 
 bool callbacks_push_changes(struct checkpoint *checkpoint)
@@ -125,5 +131,5 @@ void callbacks_cancel_kind(struct client *client, enum callback_kind kind)
 void callbacks_wake_all(struct client *client)
 {
     raise_selection(client);
-    pthread_cond_broadcast(&client->callback_queued);
+    callbacks_wake_dispatchers(client);
 }

@@ -36,6 +36,9 @@ struct callback {
 struct callback *callback_create(enum callback_kind kind, SaInvocationT invocation, struct checkpoint *checkpoint);
 void callback_destroy(struct callback *callback);
 
+/* Wakes the threads that are idle in a blocking dispatch. It needs no lock, and is safe in a signal handler. */
+void callbacks_wake_dispatchers(struct client *client);
+
 /* Queues it; the selection object becomes readable. */
 void callbacks_push(struct client *client, struct callback *callback, SaAisErrorT error);
 

@@ -9,28 +9,10 @@
 
 #include "base/deadline.h"
 #include "base/default_socket.h"
+#include "base/variables.h"
 
 /* A host that starts makes its socket first and lets its group in then: what lasts no longer than that is no answer. */
 #define LASTING (NS_PER_S / 2)
-
-/* Of a call that brings no time; CHECKPOINT_TIMEOUT_MS. */
-enum { LIMIT_MS = 14000, LIMIT_MS_MAX = 3600 * 1000 };
-
-static int64_t default_limit(void)
-{
-    const char *text = getenv("CHECKPOINT_TIMEOUT_MS");
-    char *end;
-    long value = text == NULL ? 0 : strtol(text, &end, 10);
-    if (text == NULL || end == text || *end != '\0' || value < 1 || value > LIMIT_MS_MAX)
-        value = LIMIT_MS;
-    return value * NS_PER_MS;
-}
-
-static bool is_to_explain(void)
-{
-    const char *wanted = getenv("CHECKPOINT_DEBUG");
-    return wanted != NULL && wanted[0] != '\0';
-}
 
 static void destroy(struct object *object)
 {
@@ -45,7 +27,7 @@ static void destroy(struct object *object)
     free(client->calls.slots);
     free(client->socket_path);
     pthread_cond_destroy(&client->changed);
-    pthread_cond_destroy(&client->callback_queued);
+    sem_destroy(&client->callback_queued);
     pthread_mutex_destroy(&client->lock);
     free(client);
 }
@@ -60,12 +42,12 @@ struct client *client_create(const SaVersionT *requested, enum profile profile, 
     object_init(&client->object, HANDLE_CLIENT, destroy);
     pthread_mutex_init(&client->lock, NULL);
     deadline_condition_init(&client->changed);
-    deadline_condition_init(&client->callback_queued);
+    sem_init(&client->callback_queued, 0, 0);
     client->requested = *requested;
     client->functions = *functions;
     rules_init(&client->rules, profile, requested);
-    client->default_limit = default_limit();
-    client->explains = is_to_explain();
+    client->default_limit = variables_time_limit();
+    client->explains = variables_want_explanations();
     client->refusal = SA_AIS_OK;
     client->outstanding_max = 1;
     client->asyncs_due = DEADLINE_NEVER;

@@ -11,6 +11,8 @@
 #define CKPT_CLIENT_H
 
 #include <pthread.h>
+#include <semaphore.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -94,8 +96,13 @@ struct client {
     pthread_mutex_t lock;
     /* The link, an attachment, or the right to send has changed. */
     pthread_cond_t changed;
-    /* A callback was queued, or waiting for one is over. */
-    pthread_cond_t callback_queued;
+    /* A callback was queued, or waiting for one is over. Unlike a condition, a signal handler may post it. */
+    sem_t callback_queued;
+    /* At least as many as wait for that semaphore. */
+    atomic_uint idle_dispatchers;
+    /* A signal handler has finalized it in the middle of another call (calls/reentry.h). */
+    atomic_bool is_given_up;
+    struct client *next_given_up;
 
     SaVersionT requested;
     struct rules rules;
@@ -109,6 +116,10 @@ struct client {
 
     /* The thread and its connection. */
     pthread_t thread;
+    /* Those that the initializing thread had blocked. */
+    sigset_t blocked_signals;
+    /* When the thread looks next whether the program still has threads. */
+    int64_t next_thread_check;
     struct descriptor socket;
     struct descriptor wake;
     struct descriptor selection;
@@ -207,6 +218,7 @@ struct checkpoint {
     struct change_tracker *tracker;
     /* A request of the tracker is on its way. */
     bool is_tracker_asking;
+    int64_t probe_not_before;
     /* Its entries in the client's queue of callbacks. Each stands for the next callback that the tracker then has. */
     size_t queued_callbacks;
     /* Events that have arrived and that the host was not told of. */

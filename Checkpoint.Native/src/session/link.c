@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/last_thread.h"
 #include "session/async.h"
 #include "session/calls.h"
 #include "session/checkpoint.h"
@@ -29,6 +30,8 @@ enum { STACK_BYTES = 128 * 1024 };
 /* How long a host may take for its welcome; and for closing what the client opened, at the end. */
 #define GREETING_PATIENCE (5 * NS_PER_S)
 #define FAREWELL_PATIENCE (5 * NS_PER_S)
+
+#define THREAD_CHECK_INTERVAL NS_PER_S
 
 /* What the host had sent before the connection ended: a write that fails is noticed earlier than a farewell that waits to be read. With the lock. */
 static void read_rest(struct client *client)
@@ -88,7 +91,11 @@ static short wait_for_events(struct client *client, int64_t deadline)
         watched[1].fd = -1;
     client->thread_waits = true;
     pthread_mutex_unlock(&client->lock);
-    int ready = poll(watched, 2, deadline_poll_ms(deadline));
+    if (deadline_left(client->next_thread_check) == 0) {
+        last_thread_check(&client->blocked_signals);
+        client->next_thread_check = deadline_after(THREAD_CHECK_INTERVAL);
+    }
+    int ready = poll(watched, 2, deadline_poll_ms(deadline < client->next_thread_check ? deadline : client->next_thread_check));
     pthread_mutex_lock(&client->lock);
     client->thread_waits = false;
     if (ready == 0 || (ready > 0 && watched[0].revents != 0))
@@ -212,6 +219,8 @@ static void *run(void *argument)
     struct attempts attempts;
     int64_t greeting_deadline = DEADLINE_NEVER;
     attempts_begin(&attempts);
+    last_thread_register();
+    client->next_thread_check = deadline_after(THREAD_CHECK_INTERVAL);
     pthread_mutex_lock(&client->lock);
     while (!client->finalized) {
         if (client->was_lost) {
@@ -268,10 +277,9 @@ SaAisErrorT link_start(struct client *client)
 {
     pthread_attr_t attributes;
     sigset_t all;
-    sigset_t before;
     /* The thread takes no signal of the program. */
     sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, &before);
+    pthread_sigmask(SIG_SETMASK, &all, &client->blocked_signals);
     pthread_attr_init(&attributes);
     int error = pthread_attr_setstacksize(&attributes, STACK_BYTES);
     if (error == 0)
@@ -279,7 +287,7 @@ SaAisErrorT link_start(struct client *client)
     if (error != 0 && error != EAGAIN) /* The program has more thread-local storage than that: then what it gives its own threads. */
         error = pthread_create(&client->thread, NULL, run, client);
     pthread_attr_destroy(&attributes);
-    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    pthread_sigmask(SIG_SETMASK, &client->blocked_signals, NULL);
     return error == 0 ? SA_AIS_OK : SA_AIS_ERR_NO_RESOURCES;
 }
 

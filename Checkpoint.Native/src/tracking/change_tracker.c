@@ -21,6 +21,9 @@ struct comparison {
 struct change_tracker {
     struct change_queue queue;
     struct comparison comparison;
+    /* The number of the last comparison that has reached its end. */
+    uint32_t last_ended;
+    uint64_t pages;
     /* Of the last update or gap. */
     int64_t position;
     /* Every change up to here has had its callback, or has one due. */
@@ -159,6 +162,7 @@ static void compare(struct change_tracker *tracker, const struct listed_section 
 static void end_comparison(struct change_tracker *tracker)
 {
     tracker->comparison.is_running = false;
+    tracker->last_ended = tracker->comparison.number;
     tracker->is_starting = false;
     tracker->complete_to = tracker->has_gap ? tracker->comparison.position : tracker->position;
     tracker->ticket++;
@@ -180,6 +184,7 @@ void tracker_on_page(struct change_tracker *tracker, struct page page)
     struct listed_section listed;
     while (message_next_listed(&page, &listed))
         compare(tracker, &listed);
+    tracker->pages++;
     tracker->comparison.cursor = page.next_cursor;
     if (page.next_cursor == 0) {
         find_deletions(tracker);
@@ -196,6 +201,29 @@ bool tracker_is_comparing(const struct change_tracker *tracker)
 bool tracker_is_starting(const struct change_tracker *tracker)
 {
     return tracker->is_starting;
+}
+
+void tracker_compare_again(struct change_tracker *tracker)
+{
+    tracker->has_gap = true;
+}
+
+uint32_t tracker_comparisons(const struct change_tracker *tracker)
+{
+    return tracker->comparison.number;
+}
+
+uint64_t tracker_pages(const struct change_tracker *tracker)
+{
+    return tracker->pages;
+}
+
+/* Under load one comparison may follow the other, so a whole later one is enough. */
+bool tracker_has_caught_up(const struct change_tracker *tracker, uint32_t comparisons)
+{
+    bool is_current = !tracker_is_comparing(tracker) && !tracker->has_doubts;
+    bool holds_callbacks_back = !tracker->is_readable && tracker->queue.due_count > 0;
+    return (is_current || tracker->last_ended > comparisons) && !holds_callbacks_back;
 }
 
 /* ---- requests ---- */
@@ -261,13 +289,21 @@ void tracker_on_reported(struct change_tracker *tracker)
 
 /* ---- updates ---- */
 
-/* `is_handled`: the program has made the change itself, or has an exact callback for it. */
-static void apply_change(struct change_tracker *tracker, const struct change_read *change, bool is_handled)
+enum delivery { DELIVERY_OWN, DELIVERY_EXACT, DELIVERY_MERGED };
+
+/* A creation without data gets no callback of its own. But it hides a missed deletion from the comparison, which finds the id in use. */
+static bool hides_deletion(const struct change_tracker *tracker, const struct known_section *section)
+{
+    return section->is_in_doubt || (section->exists && tracker_is_comparing(tracker));
+}
+
+static void apply_change(struct change_tracker *tracker, const struct change_read *change, enum delivery delivery)
 {
     struct known_section *section = section_of(tracker, (struct section_id){change->id, change->id_length});
     if (section == NULL)
         return;
-    bool is_to_tell = !is_handled && change_is_told(change);
+    bool is_handled = delivery == DELIVERY_OWN || (delivery == DELIVERY_EXACT && change_is_told(change));
+    bool is_to_tell = !is_handled && (change_is_told(change) || hides_deletion(tracker, section));
     if (change_is_deletion(change)) {
         /* The first comparison may not yet have listed a section that the program has had for long. */
         section->is_known_to_program |= tracker->is_starting;
@@ -279,8 +315,8 @@ static void apply_change(struct change_tracker *tracker, const struct change_rea
     section->has_size = is_whole || (section->has_size && section->exists);
     section->size = is_whole || end > section->size ? end : section->size;
     set_existing(tracker, section);
-    section->is_replaced |= is_whole && change_is_told(change);
-    section->is_known_to_program |= !is_to_tell || (change->kind != TOLD_CREATED && tracker->is_starting);
+    section->is_replaced |= is_whole && (is_handled || is_to_tell);
+    section->is_known_to_program |= is_handled || (change->kind != TOLD_CREATED && tracker->is_starting);
     if (is_to_tell)
         tell_merged(tracker, section);
 }
@@ -296,12 +332,14 @@ void tracker_on_update(struct change_tracker *tracker, const struct changed *cha
     /* An update shows that there was an active replica, which is enough while no callback is held back. */
     if (tracker->queue.due_count == 0)
         tracker->is_readable = true;
-    bool is_handled = changed->is_own || change_queue_add_exact(&tracker->queue, *changed);
+    enum delivery delivery = DELIVERY_OWN;
+    if (!changed->is_own)
+        delivery = change_queue_add_exact(&tracker->queue, *changed) ? DELIVERY_EXACT : DELIVERY_MERGED;
     struct changed rest = *changed;
     for (uint32_t i = 0; i < changed->count; i++) {
         struct change_read change;
         message_next_change(&rest, &change);
-        apply_change(tracker, &change, is_handled);
+        apply_change(tracker, &change, delivery);
     }
     change_queue_verify(&tracker->queue);
 }

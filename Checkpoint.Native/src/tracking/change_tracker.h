@@ -87,4 +87,16 @@ bool tracker_is_comparing(const struct change_tracker *tracker);
 /* Whether it has not yet learned the ids of the sections that existed at its start. */
 bool tracker_is_starting(const struct change_tracker *tracker);
 
+/* ---- a takeover ---- */
+
+/* Changes may have been missed, although the host has told no gap. */
+void tracker_compare_again(struct change_tracker *tracker);
+
+/* How many comparisons have begun, and how many pages they have had. */
+uint32_t tracker_comparisons(const struct change_tracker *tracker);
+uint64_t tracker_pages(const struct change_tracker *tracker);
+
+/* Whether a callback can be taken for each update and gap that it knew of when so many comparisons had begun. */
+bool tracker_has_caught_up(const struct change_tracker *tracker, uint32_t comparisons);
+
 #endif

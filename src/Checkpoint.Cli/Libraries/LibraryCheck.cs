@@ -15,6 +15,12 @@ internal sealed record LibraryCheck(IReadOnlyList<LoadedLibrary> Libraries, IRea
     /// <exception cref="CliFailure">The program cannot be examined.</exception>
     public static async Task<LibraryCheck> RunAsync(Terminal terminal, string? program, CancellationToken cancel)
     {
+        var ofLoader = await AskLoaderAsync(terminal, program, cancel);
+        return ofLoader with { Findings = [.. ofLoader.Findings, .. LibraryVariables.Check(terminal)] };
+    }
+
+    private static async Task<LibraryCheck> AskLoaderAsync(Terminal terminal, string? program, CancellationToken cancel)
+    {
         try
         {
             return await CheckAsync(new(terminal.Variable("LD_LIBRARY_PATH"), terminal.Variable("LD_PRELOAD")), program, cancel);
