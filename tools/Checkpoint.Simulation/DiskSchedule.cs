@@ -188,6 +188,7 @@ public sealed class DiskSchedule : ISchedule
         ContentOp op = _random.Below(10) switch
         {
             < 2 => new ContentOp.DeleteSection(section),
+            >= 8 when HasStandbys && _random.Chance(0.6) => new ContentOp.Set(section, ReadOnlyMemory<byte>.Empty, AisTime.End),
             < 5 => new ContentOp.Write([.. Enumerable.Range(0, 3).Select(index => new WriteElement(new($"s{_random.Below(2)}"), 8 * index, data))]),
             < 7 => new ContentOp.Set(new($"s{_random.Below(2)}"), data, AisTime.End),
             _ => new ContentOp.Set(section, data, AisTime.End),

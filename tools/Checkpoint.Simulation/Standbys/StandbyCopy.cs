@@ -45,14 +45,22 @@ internal sealed class StandbyCopy(SimWorld world, DiskCheckpoint checkpoint)
             var content = ContentOf(table, id);
             var hasSeenLostWrite = _uncommitted.GetValueOrDefault(id)?.Any(write => !checkpoint.SequenceOf.ContainsKey(write)) == true;
             var (ours, theirs) = (TextOf(_sections.GetValueOrDefault(id)), TextOf(content));
-            if (ours != theirs && !hasSeenLostWrite)
+
+            // A creation without data gets no callback, so the copy may lack an empty section.
+            var isUntold = content is [] && !_sections.ContainsKey(id);
+            if (ours != theirs && !hasSeenLostWrite && !isUntold)
                 world.Checker.Fail("S20", $"a standby has {ours} in section {id} of {checkpoint.State.Name}, which has {theirs}");
             if (_lastTold.GetValueOrDefault(id) is { IsMerged: true } last && (last.Offset, last.Size) != (0, content?.Length ?? 0))
                 world.Checker.Fail("S20", $"the last callback for {id} of {checkpoint.State.Name} is {last}, and the section has {theirs}");
         }
     }
 
-    private static string TextOf(byte[]? content) => content is null ? "nothing" : Convert.ToHexString(content);
+    private static string TextOf(byte[]? content) => content switch
+    {
+        null => "nothing",
+        [] => "no data",
+        _ => Convert.ToHexString(content),
+    };
 
     private static byte[]? ContentOf(SectionTable table, SectionId id)
     {
