@@ -74,6 +74,15 @@ public sealed class CallJudgeTests
         Assert.Equal(3, _judge.LostAtMost);
     }
 
+    [Fact(DisplayName = "The copy may lack a section that was created without data, but may not keep the data of its predecessor")]
+    public void Empty_sections()
+    {
+        Assert.Empty(_judge.JudgeCheckpoint([Write(1, Begin, 1), Write(2, End, 1), Write(3, Reserve, 1)], Calls("1:-2"), killed: null));
+
+        Assert.Empty(_judge.JudgeCopy(new Dictionary<long, long>()));
+        Assert.Equal(["call 1 is at write 1 in the copy, and empty in the checkpoint"], _judge.JudgeCopy(Calls("1:1")));
+    }
+
     private static CallWrite Write(long number, CallStep step, long call) => new(number, call, step, AisStatus.Ok, Begun: number);
 
     private static Dictionary<long, long> Calls(string text) =>

@@ -224,17 +224,21 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 [Trait("Category", "Long")]
 public sealed class CarrierTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    private const string Small = "run.sh carrier --actives 2 --sections 1500 --burst 3000 --pause 1";
+    private const string Small =
+        "run.sh carrier --actives 2 --sections 1500 --burst 3000 --pause 1 --takeover-sections 5000 --round-trip 1";
 
     [Fact(DisplayName = "run.sh carrier finds the standby's copy right after each event, with a host on each node and with relays")]
-    public Task Carrier() => RunAsync(Small, "\n18 events, 0 faults");
+    public Task Carrier() => RunAsync(Small, "\n22 events, 0 faults");
 
     [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with the C library of 0.9")]
-    public Task Old_library() => RunAsync($"{Small} --layouts relays --old-library", "\n10 events, 0 faults");
+    public Task Old_library() => RunAsync(
+        $"{Small} --layouts relays --old-library "
+        + "--events burst,sigstop,busy,rolling-restart,standby-relay,active-relay,stop-all,kill-standby,kill-active",
+        "\n10 events, 0 faults");
 
     [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with a host of 0.9 on each node")]
     public Task Old_hosts() => RunAsync(
-        $"{Small} --layouts hosts --old-hosts --lease 20000 --events burst,sigstop,busy,kill-standby", "\n5 events, 0 faults");
+        $"{Small} --layouts hosts --old-hosts --lease 20000 --events burst,sigstop,busy,kill-standby,takeover", "\n6 events, 0 faults");
 
     [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with hosts and relays of 0.9")]
     public Task Old_relays() => RunAsync(

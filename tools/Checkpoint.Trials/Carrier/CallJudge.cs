@@ -37,6 +37,7 @@ public sealed class CallJudge
         .. from call in _checkpoint.Keys.Union(copy.Keys)
            let version = copy.GetValueOrDefault(call)
            let actual = _checkpoint.GetValueOrDefault(call)
+           where (version, actual) is not (CallWrite.Absent, CallWrite.Empty) // A creation without data gets no callback.
            where version != actual && _lostVersions.GetValueOrDefault(call)?.Contains(version) != true
            select $"call {call} is {TextOf(version)} in the copy, and {TextOf(actual)} in the checkpoint",
     ];
@@ -45,10 +46,12 @@ public sealed class CallJudge
     {
         CallWrite.Absent => "absent",
         CallWrite.Damaged => "damaged",
+        CallWrite.Empty => "empty",
         _ => $"at write {version}",
     };
 
-    private static bool Applies(CallWrite write, long version) => write.Step == CallStep.Begin || version != CallWrite.Absent;
+    private static bool Applies(CallWrite write, long version) =>
+        write.Step is CallStep.Begin or CallStep.Reserve || version != CallWrite.Absent;
 
     /// <summary>After a TIMEOUT, the active cannot tell whether it has deleted the section itself, and reports success.</summary>
     private static AisStatus StatusOf(CallWrite write, long version) =>

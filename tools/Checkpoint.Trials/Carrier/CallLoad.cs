@@ -48,13 +48,27 @@ public sealed class CallLoad : IDisposable
     /// <summary>The actives fill their checkpoints, and write on during the standby's first read and after it.</summary>
     public async Task StartAsync()
     {
-        var seed = _options.Number("seed");
-        await Task.WhenAll(Actives.Select((active, index) => active.StartAsync(CommandOf("call_active"), Sections, seed + index)));
+        await FillAsync();
         await ResumeAsync();
         await Standby.StartAsync(CommandOf("call_standby"));
+        await Standby.AskAsync("read");
         _firstMemory = Standby.MemoryBytes;
         _changes = -(long)Sections * Actives.Count;
     }
+
+    /// <summary>The actives stay quiet after they have filled their checkpoints, so the standby can read much faster.</summary>
+    public async Task StartQuietlyAsync()
+    {
+        await FillAsync();
+        await Standby.StartAsync(CommandOf("call_standby"));
+        await Standby.AskAsync("load");
+    }
+
+    /// <summary>Each quiet active ends so many calls. <see cref="ReserveAsync"/> must follow.</summary>
+    public Task ReleaseAsync(int calls) => AskActivesAsync($"release {calls}");
+
+    /// <summary>Creates the released sections again without data, as fast as possible.</summary>
+    public Task ReserveAsync() => AskActivesAsync($"reserve {int.MaxValue}");
 
     public Task ResumeAsync() => AskActivesAsync($"rate {Rate}");
 
@@ -138,6 +152,9 @@ public sealed class CallLoad : IDisposable
         foreach (var active in Actives)
             active.Dispose();
     }
+
+    private Task FillAsync() => Task.WhenAll(
+        Actives.Select((active, index) => active.StartAsync(CommandOf("call_active"), Sections, _options.Number("seed") + index)));
 
     private string[] CommandOf(string program) =>
         Library is null ? [_options.Program(program)] : [$"LD_LIBRARY_PATH={Library}", _options.Program(program)];

@@ -27,6 +27,8 @@ internal static class CallReader
 
     private static long VersionOf(ReadOnlySpan<byte> content)
     {
+        if (content.IsEmpty)
+            return CallWrite.Empty;
         var words = MemoryMarshal.Cast<byte, long>(content);
         var isWhole = content.Length == SectionBytes && words[0] > 0 && !words.ContainsAnyExcept(words[0]);
         return isWhole ? words[0] : CallWrite.Damaged;

@@ -15,7 +15,6 @@ public sealed class CallStandby(IReadOnlyList<string> names, TrialHost node) : C
     {
         await LaunchAsync([.. program, .. names]);
         await AskAsync("open");
-        await AskAsync("read");
     }
 
     public void Send(Signal signal) => Program.Send(signal);

@@ -4,6 +4,9 @@ namespace Checkpoint.Trials.Carrier;
 public enum CallStep
 {
     Begin,
+
+    /// <summary>It creates the section without data.</summary>
+    Reserve,
     Change,
     End,
 }

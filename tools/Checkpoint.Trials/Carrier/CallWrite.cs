@@ -12,8 +12,16 @@ public sealed record CallWrite(long Number, long Call, CallStep Step, AisStatus 
     /// <summary>The version of content that no write has produced.</summary>
     public const long Damaged = -1;
 
+    /// <summary>The version of a section without data.</summary>
+    public const long Empty = -2;
+
     /// <summary>The version that the section has once this write is applied.</summary>
-    public long Version => Step == CallStep.End ? Absent : Number;
+    public long Version => Step switch
+    {
+        CallStep.End => Absent,
+        CallStep.Reserve => Empty,
+        _ => Number,
+    };
 
     public override string ToString() => $"write {Number} ({Step} of call {Call}): {Status}";
 }

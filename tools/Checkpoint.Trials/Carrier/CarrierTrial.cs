@@ -1,3 +1,5 @@
+using System.Net;
+using Checkpoint.Trials.Followers;
 using Checkpoint.Trials.Upgrades;
 
 namespace Checkpoint.Trials.Carrier;
@@ -11,6 +13,13 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
     /// <summary>Few enough that even a library which drops callbacks in a burst gets them all.</summary>
     private const int WritesAfterEvent = 200;
 
+    /// <summary>More than a host tells a stopped program, so the rest has to be found by a comparison.</summary>
+    private const int WritesBeyondCredit = 2000;
+
+    /// <summary>This event has a cluster of its own.</summary>
+    private const string Takeover = "takeover";
+
+    private readonly List<DelayProxy> _links = [];
     private CallLoad _load = null!;
     private IReadOnlyList<TrialHost> _relays = [];
 
@@ -22,12 +31,14 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
         new("burst", BurstAsync),
         new("sigstop", StopStandbyAsync),
         new("busy", HoldStandbyAsync),
+        new("empty", RecreateEmptyAsync),
         new("rolling-restart", RestartInTurnAsync),
         new("standby-relay", () => RestartAsync(_load.Standby.Node), NeedsRelays: true),
         new("active-relay", () => RestartAsync(_load.Actives[^1].Node), NeedsRelays: true),
         new("stop-all", RestartAllAsync),
         new("kill-standby", async () => await KillAsync(await HostOfAsync(_load.Standby.Node))),
         new("kill-active", () => KillAsync(_load.Actives[0].Node)),
+        new(Takeover, TakeOverAsync),
     ];
 
     private int Programs => Options.Number("actives") + 1;
@@ -41,8 +52,62 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
         var events = Options.Choice("events", Events, one => one.Name);
         if (Library is not null && !File.Exists(Path.Combine(Library, "libSaCkpt.so.1")))
             throw new FormatException($"{Library} has no libSaCkpt.so.1");
+        var ordinary = events.FindAll(next => next.Name != Takeover);
         foreach (var layout in Options.Choice<string>("layouts", ["hosts", "relays"], name => name))
-            await ScopeAsync(() => RunLayoutAsync(layout, events));
+        {
+            if (ordinary.Count > 0)
+                await ScopeAsync(() => RunLayoutAsync(layout, ordinary));
+            if (events.Find(next => next.Name == Takeover) is { } takeover)
+                await ScopeAsync(() => RunDistantLayoutAsync(layout, takeover));
+        }
+    }
+
+    /// <summary>One active and its standby, with a proxy in front of each host. Hosts and relays reach a host only through it.</summary>
+    private async Task RunDistantLayoutAsync(string layout, Event takeover)
+    {
+        Report.Step = $"{layout}, {Takeover}";
+        _links.Clear();
+        await StartAsync(CreateHosts(SiteIn($"{layout}-far"), [.. TrialPlace.OnLoopback(TrialSite.Hosts).Select(BehindProxy)]));
+        _relays = layout == "hosts" ? [] : [Own(Hosts[0].Relay(0))];
+        await StartAsync(_relays);
+        await ExpectOneViewAsync(Patience);
+        _load = Own(new CallLoad(Options, Report, [Hosts[0]], _relays is [var relay] ? relay : Hosts[^1])
+        {
+            Sections = Options.Number("takeover-sections"),
+            Rate = 0,
+            Silence = TimeSpan.Zero,
+            Library = Library,
+        });
+        Report.Say($"{Report.Step}: {_load.Sections} sections written and read in {await SecondsOfAsync(_load.StartQuietlyAsync):0.0} s");
+        await takeover.RunAsync();
+        await CheckEventAsync();
+    }
+
+    private TrialPlace BehindProxy(TrialPlace place)
+    {
+        var proxy = Own(new DelayProxy(new IPEndPoint(IPAddress.Loopback, place.Port), TimeSpan.Zero));
+        _links.Add(proxy);
+        var port = IPEndPoint.Parse(proxy.Address).Port;
+        return place with
+        {
+            Port = port,
+            Settings = [$"akka.remote.checkpoint-tcp.port={place.Port}", $"akka.remote.checkpoint-tcp.public-port={port}"],
+        };
+    }
+
+    /// <summary>The standby dispatches only once, so its copy shows whether the takeover was complete.</summary>
+    private async Task TakeOverAsync()
+    {
+        var roundTrip = TimeSpan.FromMilliseconds(Options.Number("round-trip"));
+        await _load.Standby.AskAsync("hold");
+        _load.Standby.Send(Signal.Stop);
+        await _load.BurstAsync(WritesBeyondCredit);
+        _links.ForEach(link => link.RoundTrip = roundTrip);
+        _load.Standby.Send(Signal.Cont);
+        var seconds = await SecondsOfAsync(() => _load.Standby.AskAsync("takeover"));
+        _links.ForEach(link => link.RoundTrip = TimeSpan.Zero);
+        var reads = await _load.Standby.CountReadsAsync();
+        Report.Say($"{Report.Step}: {seconds:0.0} s with {reads} reads, over a round trip of {roundTrip.TotalMilliseconds} ms");
     }
 
     private async Task RunLayoutAsync(string layout, List<Event> events)
@@ -58,11 +123,12 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
         _load.CheckMemory();
     }
 
+    private TrialSite SiteIn(string folder) =>
+        Options.Has("old-hosts") ? Site.In(folder) with { HostCommand = EarlierRelease.Of(Options).Host } : Site.In(folder);
+
     private async Task StartNodesAsync(string layout)
     {
-        var site = Site.In(layout).With("checkpoint.store.level=background");
-        if (Options.Has("old-hosts"))
-            site = site with { HostCommand = EarlierRelease.Of(Options).Host };
+        var site = SiteIn(layout).With("checkpoint.store.level=background");
         await StartAsync(CreateHosts(site, TrialPlace.OnLoopback(layout == "hosts" ? Programs : TrialSite.Hosts)));
         var relays = layout == "hosts" ? 0 : Math.Max(RelaysMin, Programs - Hosts.Count);
         _relays = [.. Enumerable.Range(0, relays).Select(index => Own(Hosts[0].Relay(index)))];
@@ -83,12 +149,17 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
         return _load.StartAsync();
     }
 
-    /// <param name="happen">It finds the actives quiet, and sets them going.</param>
+    /// <param name="happen">It finds the actives quiet, and may set them going.</param>
     private async Task RunEventAsync(string name, Func<Task> happen)
     {
         Report.Step = name;
         Report.Say($"{name}: {await SecondsOfAsync(happen):0.0} s");
         await _load.BurstAsync(WritesAfterEvent);
+        await CheckEventAsync();
+    }
+
+    private async Task CheckEventAsync()
+    {
         await _load.CheckCheckpointsAsync();
         await _load.CheckCopyAsync();
         Report.Count("events");
@@ -112,6 +183,17 @@ public sealed class CarrierTrial(TrialOptions options) : Trial(options)
         await _load.Standby.AskAsync("hold");
         await WriteThroughPauseAsync();
         await _load.Standby.AskAsync("dispatch");
+    }
+
+    /// <summary>The standby misses deletions, and their sections come back without data while it catches up.</summary>
+    private async Task RecreateEmptyAsync()
+    {
+        _load.Standby.Send(Signal.Stop);
+        await _load.BurstAsync(WritesBeyondCredit);
+        await _load.ReleaseAsync(Options.Number("burst"));
+        var reserving = _load.ReserveAsync();
+        _load.Standby.Send(Signal.Cont);
+        await reserving;
     }
 
     /// <summary>With the burst, even a short pause has more changes than any queue holds.</summary>

@@ -3,11 +3,13 @@
  *
  * usage: call_active NAME SECTIONS SEED
  *
- *   record            From now on, print each write: "write NUMBER CALL Begin|Change|End STATUS TIMED-OUT BEGUN-NS".
+ *   record            From now on, print each write: "write NUMBER CALL Begin|Reserve|Change|End STATUS TIMED-OUT BEGUN-NS".
  *   fill              Begin a call in each of the SECTIONS places.
  *   overwrite RATE    Change each call once, at so many writes per second.
  *   rate RATE         Between commands, begin, change and end calls at so many writes per second. 0 stops that.
  *   burst WRITES      Make so many of these writes without a pause.
+ *   release CALLS     End so many calls. The next command must be "reserve".
+ *   reserve RATE      Create their sections again, without data, at so many writes per second.
  */
 #include <inttypes.h>
 #include <poll.h>
@@ -18,12 +20,13 @@
 /* A call stays in the checkpoint if a kill loses its end. */
 enum { SPARE_SECTIONS = 10000 };
 
-enum kind { BEGIN, CHANGE, END };
+enum kind { BEGIN, RESERVE, CHANGE, END };
 
 static SaCkptCheckpointHandleT checkpoint;
 static int64_t *calls;
 static int64_t sections;
 static int64_t writes;
+static int64_t released;
 static int64_t rate;
 static int64_t due;
 static bool is_recording;
@@ -32,23 +35,29 @@ static unsigned short random_state[3];
 /* The place whose call has just ended, and in which the next one begins. */
 static int64_t *vacant;
 
+static bool creates(enum kind kind)
+{
+    return kind == BEGIN || kind == RESERVE;
+}
+
 static SaAisErrorT attempt(enum kind kind, SaCkptSectionIdT *id, const int64_t *content)
 {
     if (kind == BEGIN)
         return saCkptSectionCreate(checkpoint, &(SaCkptSectionCreationAttributesT){id, SA_TIME_END}, content, SECTION_BYTES);
+    if (kind == RESERVE)
+        return saCkptSectionCreate(checkpoint, &(SaCkptSectionCreationAttributesT){id, SA_TIME_END}, NULL, 0);
     if (kind == CHANGE)
         return saCkptSectionOverwrite(checkpoint, id, content, SECTION_BYTES);
     return saCkptSectionDelete(checkpoint, id);
 }
 
-static void write_call(enum kind kind, int64_t *call)
+/* NOLINTNEXTLINE(bugprone-easily-swappable-parameters): each caller names the kind by its constant. */
+static SaAisErrorT write_section(enum kind kind, int64_t call)
 {
-    static const char *const names[] = {"Begin", "Change", "End"};
+    static const char *const names[] = {"Begin", "Reserve", "Change", "End"};
     writes++;
-    if (kind == BEGIN)
-        *call = writes;
     char text[ID_BYTES];
-    SaCkptSectionIdT id = {(SaUint16T)snprintf(text, sizeof text, "%" PRId64, *call), (SaUint8T *)text};
+    SaCkptSectionIdT id = {(SaUint16T)snprintf(text, sizeof text, "%" PRId64, call), (SaUint8T *)text};
     int64_t content[SECTION_WORDS];
     for (int i = 0; i < SECTION_WORDS; i++)
         content[i] = writes;
@@ -60,23 +69,30 @@ static void write_call(enum kind kind, int64_t *call)
         has_timed_out |= error == SA_AIS_ERR_TIMEOUT;
 
     /* The attempt that timed out may have been applied. */
-    if (has_timed_out && ((kind == BEGIN && error == SA_AIS_ERR_EXIST) || (kind == END && error == SA_AIS_ERR_NOT_EXIST)))
+    if (has_timed_out && ((creates(kind) && error == SA_AIS_ERR_EXIST) || (kind == END && error == SA_AIS_ERR_NOT_EXIST)))
         error = SA_AIS_OK;
     if (is_recording)
         printf("write %" PRId64 " %s %s %d %d %" PRId64 "\n", writes, text, names[kind], (int)error, has_timed_out, begun);
     else
         check(error, names[kind]);
-    if (kind == END || error != SA_AIS_OK)
+    return error;
+}
+
+static void write_call(enum kind kind, int64_t *call)
+{
+    if (creates(kind))
+        *call = writes + 1;
+    if (write_section(kind, *call) != SA_AIS_OK || kind == END)
         vacant = call;
 }
 
-/* Half of the writes change a call, a quarter end one, and a quarter begin one. */
+/* Half of the writes change a call, a quarter end one, and a quarter begin one. Every fourth call begins without data. */
 static void write_any(void)
 {
     int64_t *call = vacant;
     vacant = NULL;
     if (call != NULL)
-        write_call(BEGIN, call);
+        write_call(nrand48(random_state) % 4 == 0 ? RESERVE : BEGIN, call);
     else
         write_call(nrand48(random_state) % 3 == 0 ? END : CHANGE, &calls[nrand48(random_state) % sections]);
 }
@@ -87,14 +103,38 @@ static void begin_each(void)
         write_call(BEGIN, &calls[i]);
 }
 
+static void sleep_until(int64_t time)
+{
+    int64_t early = time - now();
+    struct timespec pause = timespec_of(early);
+    if (early > 0)
+        nanosleep(&pause, NULL);
+}
+
+static void release(int64_t count)
+{
+    released = count < sections ? count : sections;
+    for (int64_t i = 0; i < released; i++)
+        if (&calls[i] != vacant)
+            write_section(END, calls[i]);
+}
+
+static void reserve(int64_t per_second)
+{
+    int64_t start = now();
+    for (int64_t i = 0; i < released; i++) {
+        sleep_until(start + i * SECOND / per_second);
+        if (&calls[i] != vacant)
+            write_section(RESERVE, calls[i]);
+    }
+    released = 0;
+}
+
 static void change_each(int64_t per_second)
 {
     int64_t start = now();
     for (int64_t i = 0; i < sections; i++) {
-        int64_t early = start + i * SECOND / per_second - now();
-        struct timespec pause = timespec_of(early);
-        if (early > 0)
-            nanosleep(&pause, NULL);
+        sleep_until(start + i * SECOND / per_second);
         if (&calls[i] != vacant)
             write_call(CHANGE, &calls[i]);
     }
@@ -124,6 +164,10 @@ static void obey(const struct command *command)
         begin_each();
     else if (is(command, "overwrite") && command->number > 0)
         change_each(command->number);
+    else if (is(command, "release"))
+        release(command->number);
+    else if (is(command, "reserve") && command->number > 0)
+        reserve(command->number);
     else if (is(command, "rate"))
         rate = command->number;
     else if (is(command, "burst"))

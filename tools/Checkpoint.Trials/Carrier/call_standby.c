@@ -5,10 +5,12 @@
  *
  *   open              Open the checkpoints.
  *   read              Read them once, by iteration and one read for each section.
+ *   load              The same with one read for many sections. Nobody may write meanwhile.
+ *   takeover          Set the active replicas, each in a single call, and dispatch once.
  *   hold, dispatch    Stop dispatching, and resume.
  *   await UPDATES     Dispatch until the copy has had so many updates in all, or for 30 s without one.
  *   count             Print "count READS UPDATES". An update is a read that changed the copy.
- *   dump              Print each section of the copy: "section CHECKPOINT CALL VERSION". Damaged content has the version -1.
+ *   dump              Print each section of the copy: "section CHECKPOINT CALL VERSION". Damaged content has the version -1, and none -2.
  */
 #include <inttypes.h>
 #include <opensaf/cpsv_papi.h>
@@ -18,7 +20,7 @@
 
 #include "calls.h"
 
-enum { CHECKPOINTS_MAX = 16, AWAIT_SECONDS = 30 };
+enum { CHECKPOINTS_MAX = 16, AWAIT_SECONDS = 30, BATCH_SECTIONS = 500, DAMAGED = -1, EMPTY = -2 };
 
 struct section {
     char id[ID_BYTES + 1];
@@ -40,6 +42,9 @@ static int64_t reads;
 static int64_t updates;
 static int selection_object;
 static bool is_dispatching = true;
+static struct section batch[BATCH_SECTIONS];
+static SaCkptIOVectorElementT batch_elements[BATCH_SECTIONS];
+static SaUint32T batch_count;
 
 static int compare(const void *left, const void *right)
 {
@@ -68,12 +73,18 @@ static void remember(struct copy *copy, const struct section *fresh)
         fail("tsearch", SA_AIS_ERR_NO_MEMORY);
 }
 
-static void refresh(struct copy *copy, SaCkptSectionIdT id)
+static struct section section_named(SaCkptSectionIdT id)
 {
     struct section fresh = {0};
     if (id.idLen == 0 || id.idLen > ID_BYTES)
         fail("the length of an id", id.idLen);
     memcpy(fresh.id, id.id, id.idLen);
+    return fresh;
+}
+
+static void refresh(struct copy *copy, SaCkptSectionIdT id)
+{
+    struct section fresh = section_named(id);
     SaCkptIOVectorElementT element = {.sectionId = id, .dataBuffer = fresh.content, .dataSize = SECTION_BYTES};
     SaAisErrorT error;
     RETRY(error, saCkptCheckpointRead(copy->checkpoint, &element, 1, NULL));
@@ -103,7 +114,7 @@ static void open_copy(struct copy *copy)
     copy->checkpoint = open_checkpoint(handle, copy->name, NULL);
 }
 
-static void read_copy(struct copy *copy)
+static void for_each_section(struct copy *copy, void (*work)(struct copy *, SaCkptSectionIdT))
 {
     SaCkptSectionIterationHandleT iteration;
     SaCkptSectionDescriptorT descriptor;
@@ -115,9 +126,48 @@ static void read_copy(struct copy *copy)
         if (error == SA_AIS_ERR_NO_SECTIONS)
             break;
         check(error, "iterate");
-        refresh(copy, descriptor.sectionId);
+        work(copy, descriptor.sectionId);
     }
     check(saCkptSectionIterationFinalize(iteration), "end an iteration");
+}
+
+static void read_copy(struct copy *copy)
+{
+    for_each_section(copy, refresh);
+}
+
+static void read_batch(struct copy *copy)
+{
+    SaAisErrorT error;
+    RETRY(error, saCkptCheckpointRead(copy->checkpoint, batch_elements, batch_count, NULL));
+    check(error, "read");
+    for (SaUint32T i = 0; i < batch_count; i++) {
+        batch[i].size = batch_elements[i].readSize;
+        remember(copy, &batch[i]);
+    }
+    batch_count = 0;
+}
+
+static void add_to_batch(struct copy *copy, SaCkptSectionIdT id)
+{
+    if (batch_count == BATCH_SECTIONS)
+        read_batch(copy);
+    struct section *fresh = &batch[batch_count];
+    *fresh = section_named(id);
+    id.id = (SaUint8T *)fresh->id;
+    batch_elements[batch_count++] = (SaCkptIOVectorElementT){.sectionId = id, .dataBuffer = fresh->content, .dataSize = SECTION_BYTES};
+}
+
+static void load_copy(struct copy *copy)
+{
+    for_each_section(copy, add_to_batch);
+    read_batch(copy);
+}
+
+/* A TIMEOUT is a failure here, because the comparison advances all the time. */
+static void set_active(struct copy *copy)
+{
+    check(saCkptActiveReplicaSet(copy->checkpoint), "set the active replica");
 }
 
 static void dump_section(const void *node, VISIT visit, void *copy)
@@ -128,7 +178,8 @@ static void dump_section(const void *node, VISIT visit, void *copy)
     bool is_whole = section->size == SECTION_BYTES;
     for (int i = 1; i < SECTION_WORDS; i++)
         is_whole &= section->content[i] == section->content[0];
-    printf("section %s %s %" PRId64 "\n", ((const struct copy *)copy)->name, section->id, is_whole ? section->content[0] : -1);
+    int64_t version = is_whole ? section->content[0] : DAMAGED;
+    printf("section %s %s %" PRId64 "\n", ((const struct copy *)copy)->name, section->id, section->size == 0 ? EMPTY : version);
 }
 
 static void dump_copy(struct copy *copy)
@@ -147,6 +198,12 @@ static void dispatch(void)
     SaAisErrorT error;
     RETRY(error, saCkptDispatch(handle, SA_DISPATCH_ALL));
     check(error, "dispatch");
+}
+
+static void take_over(void)
+{
+    for_each_copy(set_active);
+    dispatch();
 }
 
 static void await_updates(int64_t wanted)
@@ -176,6 +233,10 @@ static void obey(const struct command *command)
         for_each_copy(open_copy);
     else if (is(command, "read"))
         for_each_copy(read_copy);
+    else if (is(command, "load"))
+        for_each_copy(load_copy);
+    else if (is(command, "takeover"))
+        take_over();
     else if (is(command, "hold") || is(command, "dispatch"))
         is_dispatching = is(command, "dispatch");
     else if (is(command, "await"))

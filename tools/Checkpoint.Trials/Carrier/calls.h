@@ -1,7 +1,8 @@
 /*
  * What call_active.c and call_standby.c share. They use only OpenSAF's interface, and so build against its headers and library too.
  *
- * A section is a call. Its id is the number of the write that created it, in decimal. Each of its words has the number of its last write.
+ * A section is a call. Its id is the number of the write that created it, in decimal. Each of its words has the number of its last write,
+ * unless it was created without data.
  * Both programs take one command per line, answer each with a line that begins with "done", and end with their standard input.
  */
 #ifndef CALLS_H

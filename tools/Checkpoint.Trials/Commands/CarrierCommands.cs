@@ -17,6 +17,8 @@ internal static class CarrierCommands
             layout "hosts", each of six nodes has a host. In "relays", two actives and the standby have relays instead.
             After each event, the checkpoints must equal what the actives had acknowledged, and the standby's copy must equal
             the checkpoints. Only a kill of the host on an active's machine may lose writes, and only the last ones before it.
+            Some calls begin without data. The event "takeover" has its own cluster with a slow network, and a single active.
+            Its standby has fallen behind, and must have the whole copy after saCkptActiveReplicaSet and one dispatch.
             The standby's memory may grow with the sections, but not with the changes. Carrier/rates.sh measures its speed.
             """,
             [
@@ -27,6 +29,8 @@ internal static class CarrierCommands
                 Number("rate", 500, "Writes per second of each active"),
                 Number("burst", 10_000, "Writes of each active in a burst"),
                 Number("pause", 60, "Seconds for which the standby is stopped or does not dispatch", min: 0),
+                Number("takeover-sections", 400_000, "Sections of 1 kB at the takeover"),
+                Number("round-trip", 20, "Milliseconds between any two nodes at the takeover", min: 0),
                 Number("silence", 30, "Seconds without a callback after which a copy that differs is wrong"),
                 Number("lease", null, "The lease and the detection time of all hosts, in milliseconds"),
                 Text("library", null, "The full path of a folder with another libSaCkpt.so.1"),

@@ -13,16 +13,17 @@ internal sealed class DelayProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
-    private readonly TimeSpan _delay;
     private readonly Task _accepting;
     private long _bytes;
 
     public DelayProxy(IPEndPoint target, TimeSpan roundTrip)
     {
-        _delay = roundTrip / 2;
+        RoundTrip = roundTrip;
         _listener.Start();
         _accepting = AcceptAsync(target, _stop.Token);
     }
+
+    public TimeSpan RoundTrip { get; set; }
 
     /// <value>host:port</value>
     public string Address => $"{_listener.LocalEndpoint}";
@@ -81,7 +82,7 @@ internal sealed class DelayProxy : IAsyncDisposable
     {
         foreach (var (at, bytes) in line.GetConsumingEnumerable())
         {
-            while ((_delay - Stopwatch.GetElapsedTime(at)).TotalMicroseconds is > 0 and var left)
+            while (((RoundTrip / 2) - Stopwatch.GetElapsedTime(at)).TotalMicroseconds is > 0 and var left)
                 _ = usleep((uint)left);
             Interlocked.Add(ref _bytes, bytes.Length);
             to.Send(bytes);
