@@ -17,7 +17,7 @@ internal sealed class CommittedReads(CallDoor calls, ulong handle, IncarnationId
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>The first page is all that a small checkpoint has. The rest is divided into ranges, which are listed side by side.</summary>
+    /// <summary>The first page is all that a small checkpoint has. The rest is listed in several ranges at once.</summary>
     /// <param name="after">The pages have the data of the small sections that have changed after this position.</param>
     public async IAsyncEnumerable<LoadedPage> ListAsync(long after, [EnumeratorCancellation] CancellationToken cancel)
     {
