@@ -272,6 +272,13 @@ public sealed class ShortLeaseTrialSpecs(ITestOutputHelper output) : ShortTrials
         + $"(?s:.*)never restarted(?s:.*)kill 1(?s:.*)lack 0 of {Positive} (?s:.*)nothing is lost",
         "--set checkpoint.replication.detection=10s --set checkpoint.replication.lease=4s");
 
+    [Fact(DisplayName = "run.sh churn replaces checkpoints, and prints the memory of hosts, a relay and a mirror")]
+    [Trait("Category", "Release")]
+    public Task Churn() => RunAsync(
+        "run.sh churn --minutes 1 --checkpoints 200",
+        $"{Positive} steps(?s:.*)node3 has paused(?s:.*)relay1 has gone(?s:.*)mirror1 has gone",
+        EarlyDetection);
+
     [Fact(DisplayName = "run.sh pair finds each total of the sample Charging right, and no timer lost, in each kind of takeover")]
     [Trait("Category", "Release")]
     public Task Pair() => RunAsync(

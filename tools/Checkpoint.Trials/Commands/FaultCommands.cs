@@ -95,6 +95,22 @@ internal static class FaultCommands
             ],
             options => new SoakTrial(options)),
         new(
+            "churn",
+            $"""
+            Replaces checkpoints for a long time at three hosts with a relay and a mirror, and prints their resident memory.
+            A leader works at each host and at the relay. In a run of at least {ChurnTrial.JudgedFromMinutes} minutes, each process must
+            grow by less than {ChurnTrial.GrowthMaxMebibytes} MiB in the last half.
+            If a term ends, no host may have paused for half a lease.
+            """,
+            [
+                Number("minutes", ChurnTrial.JudgedFromMinutes, "How long it runs"),
+                Number("checkpoints", 10_000, "The number of checkpoints", min: 4),
+                Number("rate", 40, "Opens per second, of which half replace a checkpoint", max: 1000),
+                Switch("single", "Use only one host, with the profile hocon/carrier.conf"),
+            ],
+            options => [BuildHost, .. If(options.Has("single"), "use_profile carrier")],
+            options => new ChurnTrial(options)),
+        new(
             "handshakes",
             """
             Breaks off the TLS handshakes of three hosts under load (root, iproute2, PostgreSQL).
