@@ -115,7 +115,8 @@ public sealed partial class HostProcessSpecs
 
         var line = await host.LineAsync("the collector's settings", line => line.Contains("Collector: ", StringComparison.Ordinal));
         Assert.Superset(
-            new HashSet<string>(["SustainedLowLatency", "ServerGC=True", "HeapCount=1", $"GCGen0MaxBudget={youngBytes}"]),
+            new HashSet<string>(
+                ["SustainedLowLatency", "ServerGC=True", "HeapCount=1", "GCHighMemPercent=99", $"GCGen0MaxBudget={youngBytes}"]),
             line.Split(' ').ToHashSet());
     }
 
