@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Configuration;
 public static class OwnKeys
 {
     /// <summary>The blocks of a host's configuration. Others have no effect, and may only hold values that substitutions use.</summary>
-    private static readonly string[] Blocks = ["akka", OptionsReader.Block, "checkpoint-agent-dispatcher"];
+    private static readonly string[] Blocks = ["akka", OptionsReader.Block];
 
     public static bool IsBlock(string name) => Blocks.Contains(name);
 

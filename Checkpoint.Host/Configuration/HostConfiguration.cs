@@ -55,16 +55,16 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
     public static HostConfiguration From(Config given, ProcessLimits? process = null)
     {
         List<string> faults = [], warnings = [];
-        var own = given.WithFallback(HoconFiles.HostDefaults());
+        var defaults = HoconFiles.HostDefaults();
+        var own = given.WithFallback(defaults);
         var whole = own.WithFallback(CheckpointReference.Defaults());
         OwnKeys.Check(own, faults);
         var reader = new OptionsReader(whole, faults);
         var options = WithSecret(HostOptions.Read(reader), own, warnings);
         var node = NodeOf(options, reader);
         RefusedKeys.CheckDotNetty(own, faults);
-        RefusedKeys.CheckSharding(own, faults);
-        AkkaKeys.Check(own, faults);
-        AkkaRules.Check(own, JournalPlugins, faults);
+        AkkaKeys.Check(own, defaults, faults);
+        whole = AkkaRules.Read(own, faults).WithFallback(whole);
         AkkaRules.CheckConfigLog(own, options.Journal.ConnectionString, faults);
         TlsRules.WarnIfUnused(own, warnings);
         RedisRules.WarnIfUnused(own, warnings);

@@ -12,23 +12,15 @@ namespace Checkpoint.Host.Configuration;
 public static class NetworkRules
 {
     private const string Transport = SocketTransport.Section;
-    private const string Enabled = "akka.remote.enabled-transports";
     public const string Seeds = "akka.cluster.seed-nodes";
 
     private static readonly IPAddress DebianOwnName = IPAddress.Parse("127.0.1.1");
-
-    /// <summary>Keys of the transport that the host sets itself, and from what.</summary>
-    private static readonly (string Key, string From)[] Derived =
-    [
-        ("tls", "checkpoint.tls"), ("secret-file", "checkpoint.secret-file"), ("connections-max", "checkpoint.sessions.sessions-max"), ("role", "the host"),
-    ];
 
     /// <param name="config">The node's own; it has no defaults for what makes it this node.</param>
     public static void Check(Config config, HostOptions options, List<string> faults)
     {
         var reader = new OptionsReader(config, faults, Transport);
         CheckAddresses(reader, options);
-        CheckTransport(config, faults);
         CheckSeeds(config, options, faults);
     }
 
@@ -90,23 +82,16 @@ public static class NetworkRules
             reader.Fault(key, $"= {name}, every user of this machine reaches it: set checkpoint.secret-file, or checkpoint.tls.enabled = on, or checkpoint.insecure-network = on");
     }
 
-    private static void CheckTransport(Config config, List<string> faults)
-    {
-        foreach (var (key, from) in Derived.Where(derived => config.HasPath($"{Transport}.{derived.Key}")))
-            faults.Add($"{Transport}.{key} is set by {from}");
-        if (config.GetValue(Enabled) is { } enabled && ConfigKeys.IsList(enabled) && !config.GetStringList(Enabled).SequenceEqual([Transport]))
-            faults.Add($"{Enabled} must be [\"{Transport}\"] (cluster.conf has it)");
-    }
-
     private static void CheckSeeds(Config config, HostOptions options, List<string> faults)
     {
-        if (faults.Any(fault => fault.StartsWith($"{Seeds} ", StringComparison.Ordinal)))
-            return; // Not even a list.
+        var reader = new OptionsReader(config, faults, "akka.cluster");
+        var seeds = reader.Texts("seed-nodes", int.MaxValue);
+        if (reader.IsFaulty("seed-nodes"))
+            return;
 
         var tls = options.Tls is not null;
         var scheme = tls ? "akka.ssl.tcp" : "akka.tcp";
         var own = config.GetString($"{Transport}.public-hostname", "") is { Length: > 0 } announced ? announced : config.GetString($"{Transport}.hostname", "") ?? "";
-        var seeds = config.GetStringList(Seeds, []);
         if (seeds.Count == 0)
             faults.Add($"{Seeds} must name at least one host");
         foreach (var seed in seeds)

@@ -6,102 +6,73 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Host.Configuration;
 
 /// <summary>
-/// Holds the <c>akka</c> block to the reference files of Akka's modules. Akka itself ignores a key that it does not know, so that a typing error, or a
-/// key of another version, has no effect and nobody is told; and a value that it cannot read it finds late, in the middle of a start.
+/// Lets a file change only the keys of Akka whose values we check. Any other key could stop the start, break a promise of the service,
+/// or do nothing, so a file may only repeat the value that host.conf or actors.conf gives it.
 /// </summary>
-public static class AkkaKeys
+internal static class AkkaKeys
 {
     private const string Block = "akka";
-    private const string Dispatcher = "dispatcher";
+    private const string Tcp = AkkaRules.Tcp;
+    private const string Downing = "the hosts evict a silent host themselves, after checkpoint.replication.detection";
 
-    /// <summary>The one that <see cref="CheckpointReference.Actors"/> makes.</summary>
-    private const string OwnDispatcher = "checkpoint-agent-dispatcher";
+    private static readonly string[] Addresses =
+        ["cluster.seed-nodes", $"{Tcp}.hostname", $"{Tcp}.port", $"{Tcp}.public-hostname", $"{Tcp}.public-port"];
 
-    /// <summary>Blocks whose keys are names that whoever writes the file gives: anything may stand in them.</summary>
-    private static readonly string[] Free =
+    private static readonly string[] Settable = [.. Addresses.Concat(AkkaRules.Keys).Select(key => $"{Block}.{key}")];
+
+    /// <summary>What to do instead, by the start of a key below the block.</summary>
+    private static readonly (string[] Starts, string Advice)[] Instead =
     [
-        "akka.actor.deployment", "akka.actor.mailbox", "akka.actor.router.type-mapping",
-        "akka.actor.serializers", "akka.actor.serialization-bindings", "akka.actor.serialization-identifiers",
-        "akka.cluster.role", "akka.remote.adapters",
-        RefusedKeys.Sharding, RefusedKeys.DotNetty, // RefusedKeys has a better message for these.
+        (["cluster.auto-down", "cluster.down", "cluster.split-brain-resolver", "cluster.failure-detector"], $"remove it: {Downing}"),
+        (["loggers", "logging-filter", "stdout-logger-class"], "use checkpoint.log"),
+        (["persistence."], "use checkpoint.journal"),
+        (["remote.artery", "remote.netty", "remote.classic", "remote.helios"], $"use {Block}.{Tcp} for a host's addresses"),
+        ([$"{Tcp}.tls"], "use checkpoint.tls"),
+        ([$"{Tcp}.secret-file"], "use checkpoint.secret-file"),
+        ([$"{Tcp}.connections-max"], "use checkpoint.sessions.sessions-max"),
     ];
 
-    /// <summary>
-    /// Blocks that also take the keys of others. A star is any name.
-    /// </summary>
-    private static readonly (string Block, string[] As)[] Alike =
-    [
-        ("akka.persistence.journal.*", ["akka.persistence.journal.sql", "akka.persistence.journal-plugin-fallback"]),
-        ("akka.persistence.snapshot-store.*", ["akka.persistence.snapshot-store.sql", "akka.persistence.snapshot-store-plugin-fallback"]),
-        ("akka.coordinated-shutdown.phases.*", ["akka.coordinated-shutdown.phases.cluster-exiting"]),
-    ];
-
-    /// <summary>Every dispatcher has its keys, whatever its name.</summary>
-    private static HoconValue DefaultDispatcher => AkkaReference.Config.GetValue("akka.actor.default-dispatcher");
-
-    public static void Check(Config own, List<string> faults)
+    public static void Check(Config own, Config hostDefaults, List<string> faults)
     {
-        var known = AkkaReference.Config.Root.GetObject().Items[Block];
-        List<string> found = [];
-        foreach (var items in ConfigKeys.Layers(own))
-        {
-            if (items.TryGetValue(Block, out var value))
-                Check(value, [known], Block, found);
-            if (items.TryGetValue(OwnDispatcher, out var dispatcher))
-                Check(dispatcher, [DefaultDispatcher], OwnDispatcher, found);
-        }
+        var builtIn = SettingsOf(hostDefaults).Concat(SettingsOf(CheckpointReference.Actors())).ToList();
+        var changed = SettingsOf(own).Except(builtIn)
+            .Where(setting => setting.Value is not null || builtIn.Exists(known => known.Key == setting.Key))
+            .Select(setting => setting.Key)
+            .Except(Settable);
 
-        faults.AddRange(found.Distinct());
+        // RefusedKeys names those of DotNetty, also for a relay and a mirror.
+        faults.AddRange(changed.Where(key => !RefusedKeys.IsDotNetty(key)).Select(key => $"{key} cannot be changed: {AdviceOn(key)}"));
     }
 
-    private static void Check(HoconValue value, IReadOnlyList<HoconValue> known, string path, List<string> faults)
-    {
-        if (known.Any(other => other.IsObject()))
-            CheckBlock(value, [.. known.Where(other => other.IsObject())], path, faults);
-        else if (AkkaValues.Fault(known[0], value) is { } fault)
-            faults.Add($"{path} {fault}");
-    }
+    private static IEnumerable<(string Key, string? Value)> SettingsOf(Config config) =>
+        ConfigKeys.Layers(config).Where(layer => layer.ContainsKey(Block)).SelectMany(layer => SettingsOf(layer[Block], Block));
 
-    private static void CheckBlock(HoconValue value, IReadOnlyList<HoconValue> known, string path, List<string> faults)
+    /// <summary>A block comes with a null, because even an empty one replaces a built-in value.</summary>
+    private static IEnumerable<(string Key, string? Value)> SettingsOf(HoconValue value, string key)
     {
         if (!value.IsObject())
-        {
-            faults.Add($"{path} must be a block of keys");
-            return;
-        }
-
-        foreach (var (name, child) in value.GetObject().Items)
-        {
-            var key = $"{path}.{name}";
-            if (Free.Contains(key))
-                continue;
-            List<HoconValue> counterparts = [.. known.Select(other => Child(other, name)).OfType<HoconValue>()];
-            if (counterparts.Count > 0 ? counterparts[0].IsObject() : child.IsObject())
-                counterparts.AddRange(AlikeOf(path, key));
-            if (child.IsObject() && name.EndsWith(Dispatcher, StringComparison.Ordinal))
-                counterparts = [.. counterparts.Where(other => other.IsObject()), DefaultDispatcher];
-            if (counterparts.Count > 0)
-                Check(child, counterparts, key, faults);
-            else
-                faults.AddRange(ConfigKeys.Of(child, key).Select(unknown => Unknown(unknown, name, key, known)));
-        }
+            return [(key, TextOf(value))];
+        return value.GetObject().Items.SelectMany(child => SettingsOf(child.Value, $"{key}.{Quoted(child.Key)}")).Prepend((key, null));
     }
 
-    private static IEnumerable<HoconValue> AlikeOf(string path, string key) => Alike
-        .Where(pair => pair.Block == key || pair.Block == $"{path}.*")
-        .SelectMany(pair => pair.As)
-        .Select(AkkaReference.Config.GetValue)
-        .OfType<HoconValue>();
+    private static string Quoted(string name) => name.Contains('.') ? HoconText.Quoted(name) : name;
 
-    private static HoconValue? Child(HoconValue block, string name) =>
-        block.GetObject().Items.TryGetValue(name, out var child) ? child : null;
-
-    private static string Unknown(string unknown, string name, string key, IReadOnlyList<HoconValue> known)
+    private static string TextOf(HoconValue value) => value switch
     {
-        var names = known.SelectMany(other => other.GetObject().Items.Keys).Distinct();
-        var hint = NearestNames.Hint(name, names);
-        return $"{unknown} is not a key of Akka {AkkaVersion}{(unknown == key ? hint : "")}";
-    }
+        _ when ConfigKeys.IsList(value) => $"[{string.Join(", ", value.GetArray().Select(TextOf))}]",
+        _ when value.GetString() is "true" or "yes" => "on",
+        _ when value.GetString() is "false" or "no" => "off",
+        _ => value.GetString() ?? "",
+    };
 
-    private static string AkkaVersion { get; } = typeof(Akka.Actor.ActorSystem).Assembly.GetName().Version!.ToString(3);
+    private static string AdviceOn(string key)
+    {
+        foreach (var (starts, advice) in Instead)
+        {
+            if (starts.Any(start => key.StartsWith($"{Block}.{start}", StringComparison.Ordinal)))
+                return advice;
+        }
+
+        return $"a host takes only the keys of Akka that CONFIGURATION.md lists{NearestNames.Hint(key, Settable)}";
+    }
 }

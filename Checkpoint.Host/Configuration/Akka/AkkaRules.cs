@@ -1,53 +1,43 @@
 using Akka.Configuration;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Protocol;
-using Checkpoint.Transport;
 
 namespace Checkpoint.Host.Configuration;
 
-/// <summary>Values of the <c>akka</c> block that Akka would take and the service cannot work with.</summary>
+/// <summary>Reads the keys of Akka that a file may change, apart from the addresses.</summary>
 internal static class AkkaRules
 {
+    public const string Tcp = "remote.checkpoint-tcp";
+
     private const string Role = "checkpoint";
-    private const string Roles = "akka.cluster.roles";
-    private const string Loggers = "akka.loggers";
-    private const string FrameSize = $"{SocketTransport.Section}.maximum-frame-size";
-    private const long FrameBytesMin = 256 * 1024;
     private static readonly string[] LogLevels = ["OFF", "ERROR", "WARNING", "INFO", "DEBUG"];
 
-    /// <summary>What host.conf, and the configuration built into the programs, set; another value, and the promises of the service do not hold.</summary>
-    private static readonly (string Key, string Value)[] Needed =
-    [
-        ("akka.actor.provider", "cluster"),
-        ("akka.cluster.downing-provider-class", "Checkpoint.Actors.Views.ViewDowning, Checkpoint.Actors"),
-        ("akka.cluster.run-coordinated-shutdown-when-down", "on"),
-        ($"{SocketTransport.Section}.transport-class", "Checkpoint.Transport.SocketTransport, Checkpoint.Transport"),
-        ("akka.coordinated-shutdown.exit-clr", "off"),
-        ("akka.persistence.journal.plugin", "akka.persistence.journal.sql"),
-        ("akka.cluster.distributed-data.role", Role),
-        ("akka.cluster.client.receptionist.role", Role),
-        ("akka.cluster.pub-sub.role", Role),
-    ];
-
-    public static void Check(Config own, IEnumerable<string> journals, List<string> faults)
+    /// <summary>Each checks a value, and returns it in a plain form, because Akka's parser knows fewer units than ours.</summary>
+    private static readonly Dictionary<string, Func<OptionsReader, string, string>> Readers = new()
     {
-        var whole = own.WithFallback(CheckpointReference.Actors()).WithFallback(AkkaReference.Config);
-        foreach (var (key, value) in Needed)
-        {
-            if (TextOf(whole, key) is { } text && text != value && !IsSame(text, value))
-                faults.Add($"{key} = {text}, must be {value}: the service depends on it (host.conf has it)");
-        }
+        ["loglevel"] = LogLevel,
+        ["stdout-loglevel"] = LogLevel,
+        ["log-config-on-start"] = (reader, key) => reader.Switch(key) ? "on" : "off",
+        ["cluster.roles"] = RoleList,
+        ["cluster.gossip-interval"] = Duration(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(3)),
+        ["cluster.leader-actions-interval"] = Duration(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(3)),
 
-        foreach (var key in journals.SelectMany(journal => new[] { $"{journal}.connection-string", $"{journal}.provider-name" }).Where(own.HasPath))
-            faults.Add($"{key} is set by checkpoint.journal");
-        foreach (var key in new[] { "akka.loglevel", "akka.stdout-loglevel" })
-        {
-            if (TextOf(whole, key) is { } level && !LogLevels.Contains(level, StringComparer.OrdinalIgnoreCase))
-                faults.Add($"{key} = {level}, must be {string.Join(" or ", LogLevels)}");
-        }
+        // A smaller frame would drop the chunks that content travels in.
+        [$"{Tcp}.maximum-frame-size"] = (reader, key) => $"{reader.Bytes(key, 256 << 10, 64 << 20)}b",
+        [$"{Tcp}.send-queue-max"] = (reader, key) => $"{reader.Bytes(key, 64 << 10, 1 << 30)}b",
+        [$"{Tcp}.handshake-timeout"] = Duration(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(12)),
+        [$"{Tcp}.handshakes-max"] = (reader, key) => $"{reader.Number(key, 1, 65_536)}",
+    };
 
-        CheckFrame(whole, faults);
-        CheckLists(whole, faults);
+    /// <summary>Without the block's name.</summary>
+    public static IEnumerable<string> Keys => Readers.Keys;
+
+    /// <returns>The values that <paramref name="own"/> sets, for Akka.</returns>
+    public static Config Read(Config own, List<string> faults)
+    {
+        var reader = new OptionsReader(own, faults, "akka");
+        var lines = Keys.Where(key => own.HasPath($"akka.{key}")).Select(key => $"akka.{key} = {Readers[key](reader, key)}");
+        return ConfigurationFactory.ParseString(string.Join('\n', lines));
     }
 
     /// <summary>Akka would log every value.</summary>
@@ -61,32 +51,28 @@ internal static class AkkaRules
             faults.Add($"{Key} = on, would write a password of this configuration to the log: turn it off");
     }
 
-    private static void CheckFrame(Config whole, List<string> faults)
+    private static Func<OptionsReader, string, string> Duration(TimeSpan min, TimeSpan max) =>
+        (reader, key) => $"{(long)reader.Duration(key, min, max).TotalMilliseconds}ms";
+
+    private static string LogLevel(OptionsReader reader, string key)
     {
-        if (faults.Any(fault => fault.StartsWith($"{FrameSize} ", StringComparison.Ordinal)))
-            return; // Not even a size.
-        if (TextOf(whole, FrameSize) is { } text && whole.GetByteSize(FrameSize) < FrameBytesMin)
-            faults.Add($"{FrameSize} = {text}, must be at least {FrameBytesMin}b: the pieces that content travels in would be dropped (cluster.conf has it)");
+        var level = reader.Text(key).ToUpperInvariant();
+        if (!LogLevels.Contains(level))
+            reader.Fault(key, $"= {reader.Text(key)}, must be {string.Join(" or ", LogLevels)}");
+        return HoconText.Quoted(level);
     }
 
-    private static void CheckLists(Config whole, List<string> faults)
+    private static string RoleList(OptionsReader reader, string key)
     {
-        if (whole.GetValue(Loggers) is { } loggers && ConfigKeys.IsList(loggers))
-            faults.AddRange(whole.GetStringList(Loggers).Where(name => Type.GetType(name, throwOnError: false) is null && name.Contains(','))
-                .Select(name => $"{Loggers}: '{name}' is not a class that this host has"));
-
-        if (whole.GetValue(Roles) is not { } value || !ConfigKeys.IsList(value))
-            return;
-        var roles = whole.GetStringList(Roles);
-        faults.AddRange(roles.Where(role => role.Length == 0 || role.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('.' or '_' or '-')))
-            .Select(role => $"{Roles}: '{role}' is not a role of A-Z a-z 0-9 . _ -"));
+        var roles = reader.Texts(key, int.MaxValue);
+        if (roles.FirstOrDefault(role => role.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('.' or '_' or '-'))) is { } wrong)
+            reader.Fault(key, $"has a wrong item: '{wrong}' is not a role of A-Z a-z 0-9 . _ -");
         if (!roles.Contains(Role))
-            faults.Add($"{Roles} = [{string.Join(", ", roles)}], must have {Role} among them");
+            reader.Fault(key, $"= [{string.Join(", ", roles)}], must have {Role} among them");
+        return $"[{string.Join(", ", roles.Select(HoconText.Quoted))}]";
     }
 
     /// <summary>Null for what is no single value: that is said elsewhere.</summary>
     private static string? TextOf(Config whole, string key) =>
         whole.GetValue(key) is { } value && !ConfigKeys.IsList(value) && !value.IsObject() ? value.GetString() : null;
-
-    private static bool IsSame(string text, string value) => (text, value) is ("true" or "yes", "on") or ("false" or "no", "off");
 }

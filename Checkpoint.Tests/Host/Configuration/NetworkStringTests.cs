@@ -22,14 +22,14 @@ public sealed class NetworkStringTests
     [InlineData("port = abc", "port = abc, must be a")]
     [InlineData("port = \"\"", "port = , must be a")]
     [InlineData("public-port = 70000", "public-port = 70000, must be a whole number within 0 and 65535")]
-    [InlineData("tls.enabled = on", "tls is set by checkpoint.tls")]
-    [InlineData("connections-max = 5", "connections-max is set by checkpoint.sessions.sessions-max")]
+    [InlineData("tls.enabled = on", "tls.enabled cannot be changed: use checkpoint.tls")]
+    [InlineData("connections-max = 5", "connections-max cannot be changed: use checkpoint.sessions.sessions-max")]
     public void Addresses(string hocon, string fault) =>
         Assert.Contains(NodeText.FaultsWith($"{Tcp}.{hocon}"), actual => actual.StartsWith($"{Tcp}.{fault}", StringComparison.Ordinal));
 
     [Theory(DisplayName = "Another transport is refused")]
-    [InlineData("akka.remote.enabled-transports = [\"akka.remote.dot-netty.udp\"]", "akka.remote.enabled-transports must be [\"akka.remote.checkpoint-tcp\"]")]
-    [InlineData("akka.remote.checkpoint-tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"", "akka.remote.checkpoint-tcp.transport-class = ")]
+    [InlineData("akka.remote.enabled-transports = [\"akka.remote.dot-netty.udp\"]", "akka.remote.enabled-transports cannot be changed")]
+    [InlineData($"{Tcp}.transport-class = Akka.Remote.Transport.DotNetty.TcpTransport", $"{Tcp}.transport-class cannot be changed")]
     [InlineData("checkpoint.tls.enabled = on", "checkpoint.tls.certificate must be set with checkpoint.tls.enabled = on")]
     public void Transports(string hocon, string fault) =>
         Assert.Contains(NodeText.FaultsWith(hocon), actual => actual.StartsWith(fault, StringComparison.Ordinal));
@@ -48,7 +48,7 @@ public sealed class NetworkStringTests
     [InlineData("[\"akka.tcp://checkpoint@127.0.0.1\"]", ": akka.tcp://checkpoint@127.0.0.1 is not an address")]
     [InlineData("[\"127.0.0.1:4711\"]", ": 127.0.0.1:4711 is not an address")]
     [InlineData("[\"akka.tcp://checkpoint@a_b-.x:4711\"]", ": akka.tcp://checkpoint@a_b-.x:4711 is not an address")]
-    [InlineData("[\"\"]", ":  is not an address")]
+    [InlineData("[\"\"]", " must be a list of texts that are not empty")]
     [InlineData("[\"akka.ssl.tcp://checkpoint@127.0.0.1:4711\"]", ": akka.ssl.tcp://checkpoint@127.0.0.1:4711 must begin with akka.tcp://")]
     [InlineData("[\"akka.tcp://checkpoint@0.0.0.0:4711\"]", ": akka.tcp://checkpoint@0.0.0.0:4711 is not an address that a host can be reached at")]
     [InlineData("[\"akka.tcp://Checkpoint@127.0.0.1:4711\"]", ": akka.tcp://Checkpoint@127.0.0.1:4711 must name the system checkpoint")]

@@ -42,7 +42,7 @@ public sealed class RefusedKeysTests : IDisposable
 
     [Theory(DisplayName = "They refuse it in each form of a file, and of --set")]
     [InlineData($"{Tcp}.enable-ssl = on")]
-    [InlineData($"{Tcp}.enable-ssl = on", "akka.remote.retry-gate-closed-for=1s")]
+    [InlineData($"{Tcp}.enable-ssl = on", "akka.remote.checkpoint-tcp.handshake-timeout=1s")]
     [InlineData("akka { remote { dot-netty { tcp { enable-ssl = on } } } }")]
     [InlineData("include \"more.conf\"")]
     [InlineData("akka.remote { include \"more.json\" }")]
@@ -89,9 +89,9 @@ public sealed class RefusedKeysTests : IDisposable
     }
 
     [Theory(DisplayName = "A host refuses settings for Akka's sharding, another role for its pub-sub, and DotNetty as its transport")]
-    [InlineData("akka.cluster.sharding.role=checkpoint", "akka.cluster.sharding.role is not supported: remove it")]
-    [InlineData("akka.cluster.pub-sub.role=other", "akka.cluster.pub-sub.role = other, must be checkpoint")]
-    [InlineData($"akka.remote.enabled-transports=[{Tcp}]", "akka.remote.enabled-transports must be [\"akka.remote.checkpoint-tcp\"]")]
+    [InlineData("akka.cluster.sharding.role=other", "akka.cluster.sharding.role cannot be changed")]
+    [InlineData("akka.cluster.pub-sub.role=other", "akka.cluster.pub-sub.role cannot be changed")]
+    [InlineData($"akka.remote.enabled-transports=[{Tcp}]", "akka.remote.enabled-transports cannot be changed")]
     public void Host_only(string setting, string fault) =>
         Assert.StartsWith(fault, Assert.Single(FaultsOf("host", "", setting)), StringComparison.Ordinal);
 
