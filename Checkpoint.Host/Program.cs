@@ -55,7 +55,11 @@ command.SetAction(async (parsed, _) =>
         {
             // What the process may have is not asked: the host's own will have more, or less, than an operator's.
             var read = relay is null ? HostConfiguration.Load(parts, process: null) : null;
-            if (read is not null && StartFiles.Faults(read) is [_, ..] faults)
+            var files = read is null
+                ? StartFiles.Faults(relay!.DataDirectory, relay.Gateway.SocketPath, relay.Log.File)
+                : StartFiles.Faults(read);
+            var ports = read is null ? PortFindings.Of(relay!.Http) : await PortFindings.OfAsync(read, mayRun: true);
+            if (files.Concat(ports.Select(port => $"{port.What}: {port.Next}")).ToList() is [_, ..] faults)
                 throw new ConfigurationFaultsException(faults);
             foreach (var warning in read?.Warnings ?? relay!.Warnings)
                 StandardLines.Output.Write($"warning: {warning}", urgent: true);

@@ -17,17 +17,17 @@ internal static class StartFiles
     public static List<string> Faults(HostConfiguration configuration)
     {
         var options = configuration.Options;
-        (string Key, string? Fault)[] found =
+        return Faults(
         [
-            ("data-directory", Folder(options.DataDirectory)),
+            .. Common(options.DataDirectory, options.SocketPath, options.Log.File),
             ("store.directory", configuration.Node.Machine.Levels.AnySaved ? Folder(options.StoreDirectory) : null),
-            ("gateway.socket", Folder(Path.GetDirectoryName(options.SocketPath)!)),
             ("journal.file", options.Journal.IsSqlite ? File(options.Journal.File) ?? Folder(Path.GetDirectoryName(options.Journal.File)!) : null),
-            ("log.file", options.Log.File.Length > 0 ? File(options.Log.File, Writable) : null),
             ("secret-file", options.SecretFile.Length > 0 ? Secret(options.SecretFile) : null),
-        ];
-        return [.. found.Where(one => one.Fault is not null).DistinctBy(one => one.Fault).Select(one => $"checkpoint.{one.Key} cannot be used: {one.Fault}")];
+        ]);
     }
+
+    /// <summary>For a relay or a mirror.</summary>
+    public static List<string> Faults(string dataDirectory, string socket, string log) => Faults(Common(dataDirectory, socket, log));
 
     /// <returns>Why the secret cannot be read, or made; null when it can.</returns>
     public static string? Secret(string path)
@@ -44,6 +44,20 @@ internal static class StartFiles
             return e.Message;
         }
     }
+
+    private static (string Key, string? Fault)[] Common(string dataDirectory, string socket, string log) =>
+    [
+        ("data-directory", Folder(dataDirectory)),
+        ("gateway.socket", Folder(Path.GetDirectoryName(socket)!)),
+        ("log.file", log.Length > 0 ? File(log, Writable) : null),
+    ];
+
+    private static List<string> Faults((string Key, string? Fault)[] found) =>
+    [
+        .. found.Where(one => one.Fault is not null)
+            .DistinctBy(one => one.Fault)
+            .Select(one => $"checkpoint.{one.Key} cannot be used: {one.Fault}"),
+    ];
 
     private static string? File(string path, int rights = Readable | Writable) => Path.Exists(path) ? Denial(path, rights) : Folder(Path.GetDirectoryName(path)!);
 

@@ -85,6 +85,8 @@ public sealed class HostFileTests : IDisposable
         await File.WriteAllTextAsync(file, text
             .Replace("/etc/checkpoint-mirror/mirror.pem", authority.Issue("mirror"))
             .Replace("/etc/checkpoint-mirror/mirror.key", "")
+            .Replace("/var/lib/checkpoint-mirror", _directory)
+            .Replace("/run/checkpoint-mirror", _directory)
             .Replace("/etc/checkpoint-mirror/authority.pem", authority.PemFile));
         var program = HostUnderTest.Program(Path.Combine(_directory, "checkpointd"));
 

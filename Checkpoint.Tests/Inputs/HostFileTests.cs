@@ -114,6 +114,17 @@ public sealed class HostFileTests : IDisposable
             Assert.Contains($"line {line} must be host:port", Faults("", settings), StringComparison.Ordinal);
     }
 
+    [Theory(DisplayName = "A space after a password in such a file is refused, because Npgsql would send it")]
+    [InlineData(" ")]
+    [InlineData("\t")]
+    [InlineData("\u00A0")]
+    public void Passfile_space(string space)
+    {
+        var settings = PostgreSql($"Host=db;Database=c;Passfile={_files.Write("pass", $"# One server \ndb:*:c:u:{Password}{space}\n")}");
+
+        Assert.Contains("line 2 ends with white space", Faults("", settings), StringComparison.Ordinal);
+    }
+
     [Theory(DisplayName = "No fault shows the password of a connection string")]
     [InlineData($"postgres://u:{Password}@db:99999/c")]
     [InlineData($"postgres://u:a/{Password}@db/c")]
@@ -164,6 +175,47 @@ public sealed class HostFileTests : IDisposable
     [Trait("Category", "Long")]
     public async Task Unwritable(string key) =>
         Assert.Contains($"checkpoint.{key} cannot be used: /proc/sys", (await CheckAsync($"checkpoint.{key} = \"/proc/sys/x\"")).Out, StringComparison.Ordinal);
+
+    [Theory(DisplayName = "config check refuses such a place for a relay and a mirror too")]
+    [InlineData("relay", "data-directory")]
+    [InlineData("relay", "gateway.socket")]
+    [InlineData("mirror", "log.file")]
+    [Trait("Category", "Long")]
+    public async Task Unwritable_for_role(string role, string key)
+    {
+        var run = await CheckAsync($"checkpoint {{ {role}.hosts = [localhost], secret-file = \"\", {key} = \"/proc/sys/x\" }}");
+
+        Assert.Contains($"checkpoint.{key} cannot be used: /proc/sys", run.Out, StringComparison.Ordinal);
+    }
+
+    [Theory(DisplayName = "config check refuses an address that this machine does not have")]
+    [InlineData("akka.remote.checkpoint-tcp.hostname", "192.0.2.1", "host")]
+    [InlineData("checkpoint.http.endpoint", "192.0.2.1:4713", "host")]
+    [InlineData("checkpoint.http.endpoint", "192.0.2.1:4713", "relay")]
+    [Trait("Category", "Long")]
+    public async Task Foreign_address(string key, string value, string role)
+    {
+        var more = role == "relay" ? "checkpoint { relay.hosts = [localhost], secret-file = \"\" }" : "checkpoint.insecure-network = on";
+
+        var run = await CheckAsync($"{more}\n{key} = \"{value}\"");
+
+        Assert.Equal(ExitCode.LocalFile, run.ExitCode);
+        Assert.Contains($"{key}: 192.0.2.1 cannot be listened on", run.Out, StringComparison.Ordinal);
+    }
+
+    [Theory(DisplayName = "config check refuses one port for two purposes, unless the addresses differ")]
+    [InlineData("http.endpoint = 4711", ExitCode.LocalFile)]
+    [InlineData("http.endpoint = \"0.0.0.0:4711\"", ExitCode.LocalFile)]
+    [InlineData("link.port = 4712, gateway.endpoint = 4712", ExitCode.LocalFile)]
+    [InlineData("http.endpoint = \"127.0.0.2:4711\"", ExitCode.Ok)]
+    [Trait("Category", "Long")]
+    public async Task Same_port(string ports, int exitCode)
+    {
+        var run = await CheckAsync($"checkpoint {{ {ports} }}");
+
+        Assert.Equal(exitCode, run.ExitCode);
+        Assert.Contains(exitCode == ExitCode.Ok ? "nothing is wrong" : "needs another port than", run.Out, StringComparison.Ordinal);
+    }
 
     private static string[] PostgreSql(string text) => ["checkpoint.journal.kind=postgresql", "checkpoint.journal.file=", $"checkpoint.journal.connection-string={text}"];
 
