@@ -146,6 +146,7 @@ static void end_by_signal(const char *name)
     if (strcmp(name, "signal-with-dispatcher") == 0 || strcmp(name, "signal-in-dispatch") == 0)
         start_dispatcher();
     if (strcmp(name, "signal-in-dispatch") == 0) {
+        /* NOLINTNEXTLINE(bugprone-bad-signal-to-kill-thread,cert-pos44-c): the handler is to run on that thread. */
         pthread_kill(dispatcher, SIGTERM);
         pthread_join(dispatcher, NULL);
     }

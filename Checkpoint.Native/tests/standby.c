@@ -121,7 +121,7 @@ static void answer(struct wire_reader *request)
         send_message();
     } else if (command == COMMAND_SCAN_LOCAL) {
         answer_page(id, request);
-    } else if (command == COMMAND_READ && atomic_exchange(&refuses_reads, false)) {
+    } else if (command == COMMAND_ITERATION_NEXT || (command == COMMAND_READ && atomic_exchange(&refuses_reads, false))) {
         fake_refuse(&host, id, SA_AIS_ERR_NO_MEMORY);
     } else if (command == COMMAND_READ) {
         answer_data(id, content, sizeof content);
@@ -130,8 +130,6 @@ static void answer(struct wire_reader *request)
         fake_put_answer(&writer, id, RESULT_ITERATION);
         wire_put_u64(&writer, 1);
         send_message();
-    } else if (command == COMMAND_ITERATION_NEXT) {
-        fake_refuse(&host, id, SA_AIS_ERR_NO_MEMORY);
     } else {
         if (command == COMMAND_SET_ACTIVE && !has_changed)
             change_all();

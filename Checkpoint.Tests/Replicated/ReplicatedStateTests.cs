@@ -48,8 +48,8 @@ public sealed class ReplicatedStateTests : IAsyncLifetime
         var (state, ended) = await active.NextTermAsync();
         await state.CommitAsync(("a", new(1)), ("b", new(1)));
 
-        var large = Assert.Throws<CheckpointException>(void () => state.SetAsync("a", new(2, new string('x', 100))));
-        var full = Assert.Throws<CheckpointException>(void () => state.SetAsync("c", new(1)));
+        var large = Assert.Throws<CheckpointException>(() => { _ = state.SetAsync("a", new(2, new string('x', 100))); });
+        var full = Assert.Throws<CheckpointException>(() => { _ = state.SetAsync("c", new(1)); });
         await state.CommitAsync(("b", null), ("c", new(3)));
 
         Assert.Equal((AisStatus.InvalidParam, AisStatus.NoSpace), (large.Status, full.Status));

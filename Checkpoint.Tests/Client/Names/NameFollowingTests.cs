@@ -162,10 +162,10 @@ public sealed class NameFollowingTests : IAsyncLifetime
     {
         await using var node = await AkkaNode.StartAsync(_client, "akka.persistence.snapshot-store.checkpoint.name = snapshots");
         var store = Persistence.Instance.Apply(node.System).SnapshotStoreFor(null);
-        await store.Ask<SaveSnapshotSuccess>(new SaveSnapshot(new("actor", 1, DateTime.UtcNow), "first"), AkkaNode.Patience);
+        await store.Ask<SaveSnapshotSuccess>(new SaveSnapshot(new("actor", 1, DateTime.UnixEpoch), "first"), AkkaNode.Patience);
         await using var next = await ReplaceAsync("snapshots");
 
-        await store.Ask<SaveSnapshotSuccess>(new SaveSnapshot(new("actor", 2, DateTime.UtcNow), "second"), AkkaNode.Patience);
+        await store.Ask<SaveSnapshotSuccess>(new SaveSnapshot(new("actor", 2, DateTime.UnixEpoch), "second"), AkkaNode.Patience);
 
         Assert.InRange((await next.GetStatusAsync()).SectionCount, 2, 3);
     }
