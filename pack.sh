@@ -46,7 +46,7 @@ while [ $# -gt 0 ]; do
   esac
   shift 2
 done
-command -v dotnet >/dev/null || fail "the .NET 10 SDK is missing (dotnet is not on the PATH)"
+command -v dotnet >/dev/null || fail "the .NET 11 SDK is missing (dotnet is not on the PATH)"
 
 # step TITLE COMMAND...: a build is silent for a long time, so this says every 15 s that it still runs.
 step() {

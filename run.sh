@@ -112,14 +112,14 @@ install_missing() {
   for tool in "${tools[@]}"; do
     command -v "${tool%%:*}" >/dev/null || missing+=("${tool##*:}")
   done
-  command -v dotnet >/dev/null || [ -x "${DOTNET_ROOT:-$HOME/.dotnet}/dotnet" ] || missing+=(dotnet-sdk-10.0)
+  command -v dotnet >/dev/null || [ -x "${DOTNET_ROOT:-$HOME/.dotnet}/dotnet" ] || missing+=(dotnet-sdk-11.0)
   [ ${#missing[@]} -eq 0 ] && return
   step "installing ${missing[*]}"
   local root=()
   [ "$(id -u)" -eq 0 ] || root=(sudo)
   "${root[@]}" apt-get update -q
   "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Lock::Timeout=300 --no-install-recommends "${missing[@]}" \
-    || fail "could not install ${missing[*]} (the .NET 10 SDK is at https://dotnet.microsoft.com/download)"
+    || fail "could not install ${missing[*]} (the .NET 11 SDK is at https://dotnet.microsoft.com/download)"
 }
 
 install_missing

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 10 SDK, git and apt.
+# Builds and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 11 SDK, git and apt.
 #   ./test.sh                 the short suite: all tests without a category. It needs gcc, make and Python (up to 6 minutes on 2 cores)
 #   ./test.sh --lint [FILE]   the linters and analyzers, on all new files or on those named (tools/lint/run.sh)
 #   ./test.sh --long          the category Long, with database servers and a browser (up to 40 minutes)
@@ -104,7 +104,7 @@ install_missing() {
   command -v systemd-analyze >/dev/null || install_packages "a test verifies the unit file" systemd
   [ -n "$is_slow" ] || return 0
   command -v redis-server >/dev/null || install_server redis-server
-  command -v npm >/dev/null || install_packages "Redis libraries for JavaScript" npm
+  command -v npm >/dev/null || broken "Node.js 26 is missing (https://nodejs.org), which runs the Redis libraries for JavaScript"
   { [ -e /usr/lib/python3/dist-packages/django_redis ] && compgen -G '/usr/lib/php/*/redis.so' >/dev/null && command -v php >/dev/null; } ||
     install_packages "Redis libraries for Python and PHP" python3-redis python3-django python3-django-redis php-cli php-redis
   { [ -e /usr/share/php/Illuminate/Redis ] && [ -e /usr/share/php/Symfony/Component/Lock ]; } ||
@@ -126,7 +126,7 @@ install_missing() {
   { hash curl ip jq openssl sqlite3 2>/dev/null && [ -e /usr/include/hiredis ]; } || install_packages "the trials" curl iproute2 jq openssl sqlite3 libhiredis-dev
 }
 
-command -v dotnet >/dev/null || broken "the .NET 10 SDK is missing (dotnet is not on the PATH)"
+command -v dotnet >/dev/null || broken "the .NET 11 SDK is missing (dotnet is not on the PATH)"
 # The SDK itself ends at once where libicu is missing, unless it is told to do without; what it builds needs none.
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 # The compiler and the processes of the tests are short-lived, so much of their time goes into just-in-time compilation. These make it cheaper.
@@ -151,12 +151,12 @@ chmod 711 "$temporary"
 trap 'end_leftovers; rm -rf "$temporary"' EXIT
 
 # The short suite needs neither the second test project nor the samples and tools that tests start.
-output=Checkpoint.Tests/bin/Debug/net10.0
+output=Checkpoint.Tests/bin/Debug/net11.0
 projects=Checkpoint.Tests/Checkpoint.Tests.csproj
 assemblies=(--assembly "$output/Checkpoint.Tests.dll")
 if [ -z "$is_short" ]; then
   projects=Checkpoint.sln
-  assemblies+=(--assembly Checkpoint.Tests/Web/bin/Debug/net10.0/Checkpoint.WebTests.dll)
+  assemblies+=(--assembly Checkpoint.Tests/Web/bin/Debug/net11.0/Checkpoint.WebTests.dll)
 fi
 
 # Under nohup or in the background these signals would be ignored by everything below, also by the hosts whose answer to them is tested.

@@ -6,7 +6,7 @@
 #   --programs FOLDER   takes FOLDER/host and FOLDER/tools, what `dotnet publish` made of Checkpoint.Host and Checkpoint.Cli, and publishes nothing
 #   --no-libraries      makes only checkpointd and checkpoint-tools
 # Other versions of these packages in OUTDIR are moved to OUTDIR/other-versions.
-# Needs the .NET 10 SDK, gcc, make and dpkg-dev. DEBFULLNAME and DEBEMAIL name who makes them.
+# Needs the .NET 11 SDK, gcc, make and dpkg-dev. DEBFULLNAME and DEBEMAIL name who makes them.
 set -euo pipefail
 start=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

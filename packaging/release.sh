@@ -4,7 +4,7 @@
 #   --tag TAG              fails unless TAG is "v" and the version in Directory.Build.props
 #   --repository URL       where the sources are, for the pages of the NuGet packages
 #   --last-release FOLDER  has the NuGet packages of the last release. By default they are built from the history
-# Needs the .NET 10 SDK, helm, and what packaging/release/install-tools.sh installs. debootstrap and the smoke test run as root, through sudo if necessary.
+# Needs the .NET 11 SDK, helm, and what packaging/release/install-tools.sh installs. debootstrap and the smoke test run as root, through sudo if necessary.
 # MIRROR and SECURITY_MIRROR name Debian mirrors. DEBFULLNAME and DEBEMAIL name the maintainer of the Debian packages.
 set -euo pipefail
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1

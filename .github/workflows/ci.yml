@@ -38,6 +38,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .node-version
       - run: .ci/run
       - uses: actions/upload-artifact@v5
         if: failure()

@@ -32,6 +32,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .node-version
       - uses: azure/setup-helm@v4
       - run: packaging/release/install-tools.sh
       - run: packaging/release.sh .build/release --tag "$GITHUB_REF_NAME" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"

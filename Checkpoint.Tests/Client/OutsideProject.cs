@@ -35,7 +35,7 @@ public sealed class OutsideProject : IDisposable
               </ItemGroup>
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
@@ -95,7 +95,7 @@ public sealed class OutsideProject : IDisposable
     /// <param name="item"><c>Reference</c>: assemblies of packages; <c>Analyzer</c>: ids of packages; <c>Using</c>: namespaces.</param>
     public IEnumerable<string> InputsOf(string name, string item) => File.ReadAllLines(PathOf($"{name}/{item}.txt")).Distinct();
 
-    public Task<string> StartAsync(string name, params string[] arguments) => SucceedAsync("dotnet", ["exec", PathOf($"{name}/bin/Release/net10.0/{name}.dll"), .. arguments]);
+    public Task<string> StartAsync(string name, params string[] arguments) => SucceedAsync("dotnet", ["exec", PathOf($"{name}/bin/Release/net11.0/{name}.dll"), .. arguments]);
 
     public Task InstallToolAsync() => SucceedAsync(
         "dotnet", "tool", "install", "Checkpoint.Tool", "--version", Version, "--tool-path", PathOf("tools"), "--add-source", Packages, "--ignore-failed-sources");

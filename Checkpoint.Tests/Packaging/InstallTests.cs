@@ -29,7 +29,7 @@ public sealed class InstallTests : IDisposable
 
     private const string Project = """
         <Project Sdk="Microsoft.NET.Sdk">
-          <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+          <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
           <ItemGroup><PackageReference Include="Checkpoint.Client" Version="1.2.3" /></ItemGroup>
         </Project>
         """;

@@ -20,5 +20,5 @@ if cmp --silent "$wanted" "$installed"; then
 fi
 
 cp "$wanted" "$folder/package.json"
-npm install --prefix "$folder" --ignore-scripts --no-audit --no-fund --prefer-offline --loglevel=error
+npm install --prefix "$folder" --engine-strict --ignore-scripts --no-audit --no-fund --prefer-offline --loglevel=error
 cp "$wanted" "$installed"

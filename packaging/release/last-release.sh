@@ -18,5 +18,5 @@ git cat-file -e "$commit^{commit}" || fail "this clone lacks the last release, $
 
 sources=$(mktemp -d)
 trap 'rm -rf "$sources"' EXIT
-git archive "$commit" | tar -x -C "$sources"
+packaging/release/unpack-revision.sh "$commit" "$sources"
 dotnet pack "$sources/packaging/libraries.slnf" -c Release -o "$output" -v quiet -nodeReuse:false -p:RunAnalyzers=false

@@ -5,34 +5,34 @@
   <Suppression>
     <DiagnosticId></DiagnosticId>
     <Left>left</Left>
-    <Right>lib/net10.0/Checkpoint.Actors.dll</Right>
+    <Right>lib/net11.0/Checkpoint.Actors.dll</Right>
   </Suppression>
   <Suppression>
     <DiagnosticId></DiagnosticId>
-    <Left>lib/net10.0/Checkpoint.Actors.dll</Left>
-    <Right>lib/net10.0/Checkpoint.Actors.dll</Right>
+    <Left>lib/net11.0/Checkpoint.Actors.dll</Left>
+    <Right>lib/net11.0/Checkpoint.Actors.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId></DiagnosticId>
     <Left>left</Left>
-    <Right>lib/net10.0/Checkpoint.Redis.dll</Right>
+    <Right>lib/net11.0/Checkpoint.Redis.dll</Right>
   </Suppression>
   <Suppression>
     <DiagnosticId></DiagnosticId>
-    <Left>lib/net10.0/Checkpoint.Redis.dll</Left>
-    <Right>lib/net10.0/Checkpoint.Redis.dll</Right>
+    <Left>lib/net11.0/Checkpoint.Redis.dll</Left>
+    <Right>lib/net11.0/Checkpoint.Redis.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId></DiagnosticId>
     <Left>left</Left>
-    <Right>lib/net10.0/checkpointd.dll</Right>
+    <Right>lib/net11.0/checkpointd.dll</Right>
   </Suppression>
   <Suppression>
     <DiagnosticId></DiagnosticId>
-    <Left>lib/net10.0/checkpointd.dll</Left>
-    <Right>lib/net10.0/checkpointd.dll</Right>
+    <Left>lib/net11.0/checkpointd.dll</Left>
+    <Right>lib/net11.0/checkpointd.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>

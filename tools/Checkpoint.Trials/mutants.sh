@@ -80,7 +80,7 @@ simulated() { # NAME
     mirror) run_seeded_tests "$1" 'FullyQualifiedName~Mirror&Category!=Long' | grep . || run_seeded_tests "$1" 'FullyQualifiedName~Mirror'; return ;;
     disks | journals | remotes | standbys | moves) schedules=$((schedules * 8)) ;;
   esac
-  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net10.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
+  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net11.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
     >"$results/$1.simulation" 2>&1 || status=$?
   # A simulation that refuses its arguments has found nothing.
   [ "$status" != 2 ] || usage_error "$1 has the unknown kind '$kind' in mutants.txt"
@@ -133,7 +133,7 @@ if grep -qxE 'seeded|mirror|akka' <<<"$kinds"; then
   [ -z "$(run_seeded_tests none)" ] || { echo "mutants.sh: without any fault the seeded tests fail; see $results/none.seeded"; exit 1; }
 fi
 # "none" comes last, so it also shows that no fault has left anything behind in the process.
-"$tree/Player/bin/Release/net10.0/Checkpoint.Tests" "$tree/Checkpoint.Tests/Transcripts/testdata" "$results" "${names[@]}" none
+"$tree/Player/bin/Release/net11.0/Checkpoint.Tests" "$tree/Checkpoint.Tests/Transcripts/testdata" "$results" "${names[@]}" none
 [ ! -s "$results/none" ] || { echo "mutants.sh: without any fault these fail:"; cat "$results/none"; exit 1; }
 
 missed=0 idle=0

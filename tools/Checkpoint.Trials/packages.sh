@@ -22,7 +22,7 @@ build_release() { # commit
   git cat-file -e "$1^{commit}" || usage_error "this clone lacks $1. Run: git fetch --unshallow"
   # Inside this checkout, the programs would report its commit as theirs.
   sources=$(mktemp -d)
-  git archive "$1" | tar -x -C "$sources"
+  packaging/release/unpack-revision.sh "$1" "$sources"
   DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$sources/packaging/deb.sh" "$output.making"
   mv "$output.making" "$output"
   rm -rf "$sources"

@@ -49,7 +49,7 @@ await() {
 start_bank() {
   local index options=(--ConnectionStrings:checkpoint "$1")
   for ((index = 2; index <= $#; index++)); do options+=("--ConnectionStrings:checkpoint-$index" "${!index}"); done
-  dotnet samples/Accounts/bin/Debug/net10.0/Accounts.dll --port 8111 --seeds 8111 --urls "$url" "${options[@]}" >~/accounts.log 2>&1 &
+  dotnet samples/Accounts/bin/Debug/net11.0/Accounts.dll --port 8111 --seeds 8111 --urls "$url" "${options[@]}" >~/accounts.log 2>&1 &
   bank=$!
 }
 

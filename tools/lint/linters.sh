@@ -5,8 +5,8 @@
 config=$PWD/tools/lint/config
 work=$PWD/.build/lint
 
-# Debian 12 has no stylelint, and its eslint cannot parse the operators ?. and ??. These versions run on Debian's Node.js 18.
-npm_packages=(eslint@9.39.5 @eslint/js@9.39.5 globals@16.5.0 stylelint@16.26.1 stylelint-config-recommended@17.0.0)
+# Debian 12 has no stylelint, and its eslint cannot parse the operators ?. and ??.
+npm_packages=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0 stylelint@18.3.0 stylelint-config-recommended@19.1.0)
 
 # Prints nothing for a file that is not linted.
 language_of() {
@@ -49,13 +49,13 @@ inputs_of() {
 
 # install_linters LANGUAGE...
 install_linters() {
-  local language tool tools=() missing=() as_root=()
+  local language tool tools=() missing=() as_root=() needs_node=""
   # Each program comes in the Debian package of the same name, or in the one after its colon.
   for language in "$@"; do
     case $language in
       awk) tools+=(gawk) ;;
       c) tools+=(clang-tidy) ;;
-      css | javascript) tools+=(npm) ;;
+      css | javascript) needs_node=1 ;;
       lua) tools+=(luacheck:lua-check) ;;
       php) tools+=(php:php-cli) ;;
       fish | zsh) tools+=("$language") ;;
@@ -78,10 +78,12 @@ install_linters() {
     "${as_root[@]}" apt-get update -q || return
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -q -o DPkg::Lock::Timeout=300 --no-install-recommends "${missing[@]}" || return
   fi
-  if [[ " ${tools[*]} " == *" npm "* && $(cat "$work/npm/installed" 2>/dev/null) != "${npm_packages[*]}" ]]; then
+  if [[ -n $needs_node && $(cat "$work/npm/installed" 2>/dev/null) != "${npm_packages[*]}" ]]; then
+    command -v npm >/dev/null || { echo "lint: Node.js 26 is missing (https://nodejs.org)" >&2; return 1; }
     echo "installing ${npm_packages[*]}"
     mkdir -p "$work/npm"
-    npm install --prefix "$work/npm" --save-exact --ignore-scripts --no-audit --no-fund --loglevel=error "${npm_packages[@]}" || return
+    npm install --prefix "$work/npm" --save-exact --engine-strict --ignore-scripts --no-audit --no-fund --loglevel=error \
+      "${npm_packages[@]}" || return
     echo "${npm_packages[*]}" >"$work/npm/installed"
   fi
 }

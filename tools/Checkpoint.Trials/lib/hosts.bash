@@ -91,8 +91,7 @@ build_revision() {
   other=$PWD/.build/revisions/$commit${2:+-plain}
   [ $# = 1 ] || cheap=(-p:PublishReadyToRun=false -p:DebugType=none -p:GenerateDocumentationFile=false) library=(library build)
   [ ! -e "$other/.built" ] || return 0
-  mkdir -p "$other"
-  git archive "$commit" | tar -x -C "$other"
+  packaging/release/unpack-revision.sh "$commit" "$other"
   for project in Checkpoint.Host "${@:2}"; do
     echo "<Project Path='$project/${project##*/}.csproj' />"
   done | sed '1i <Solution>' | sed '$a </Solution>' >"$other/trial.slnx"

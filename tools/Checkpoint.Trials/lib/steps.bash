@@ -62,10 +62,9 @@ use_release() {
 # COMMIT: the trial finds that release's Checkpoint.AkkaHosting, with its client, in --package.
 use_akka_package() {
   local root=$PWD/.build/revisions/$1-akka
-  provided+=(--package "$root/src/Checkpoint.AkkaHosting/bin/Release/net10.0")
+  provided+=(--package "$root/src/Checkpoint.AkkaHosting/bin/Release/net11.0")
   [ ! -e "$root/.built" ] || return 0
-  mkdir -p "$root"
-  git archive "$1" | tar -x -C "$root"
+  packaging/release/unpack-revision.sh "$1" "$root"
   dotnet build "$root/src/Checkpoint.AkkaHosting" -c Release -v quiet -nologo "-clp:ErrorsOnly;NoSummary" -p:RunAnalyzers=false
   touch "$root/.built"
 }
