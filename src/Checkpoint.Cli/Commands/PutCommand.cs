@@ -133,6 +133,9 @@ public static class PutCommand
                 var isEmpty = present.UsedSize == 0 && present.NumSections <= (attributes.HasDefaultSection ? 1 : 0);
                 if (present.Incarnation == opened.Incarnation && present.NumOpeners == 1 && isEmpty)
                     await link.CallAsync(client => client.UnlinkAsync(name, cancel), cancel);
+
+                // The end of the process would close it too, but only after the next command may have listed it.
+                await link.CloseAsync(opened, cancel);
             }
             catch (Exception fault) when (fault is CheckpointException or CliFailure)
             {
