@@ -16,6 +16,7 @@ internal static class Needs
         [Checkout] = null,
         [History] = null,
         ["dotnet"] = null,
+        ["npm"] = null,
         ["helm or micromamba"] = null,
         ["kubectl or micromamba"] = null,
         [PostgreSql] = "postgresql",

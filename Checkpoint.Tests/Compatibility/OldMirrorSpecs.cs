@@ -34,7 +34,8 @@ public sealed class OldMirrorSpecs : IAsyncLifetime
         var round = await File.ReadAllTextAsync(Path.Combine(DataDirectory, "mirror", "round"));
         Assert.Equal($"True 6 {round.Split(' ')[1]}", OldExportTests.Values(status, ["hasCopy", "checkpoints", "roundTime"]));
         var kept = Assert.Single(status.GetProperty("keptFiles").EnumerateArray()).GetString()!;
-        Assert.True(exported.ExitCode == 0, exported.Error);
+        Assert.Contains($"is written, but the cluster has lost or restored content, which the mirror keeps in {kept}", exported.Error);
+        Assert.Equal(1, exported.ExitCode);
         await _site.Start(0).ReadyAsync();
         await AtHostAsync("import", export);
         await AtHostAsync("import", kept);
