@@ -4,7 +4,8 @@
 #   --tag TAG              fails unless TAG is "v" and the version in Directory.Build.props
 #   --repository URL       where the sources are, for the pages of the NuGet packages
 #   --last-release FOLDER  has the NuGet packages of the last release. By default they are built from the history
-# Needs the .NET 11 SDK, helm, and what packaging/release/install-tools.sh installs. debootstrap and the smoke test run as root, through sudo if necessary.
+# Needs the .NET 11 SDK, helm, and what packaging/release/install-tools.sh installs.
+# debootstrap and the smoke test run as root, through sudo if necessary.
 # MIRROR and SECURITY_MIRROR name Debian mirrors. DEBFULLNAME and DEBEMAIL name the maintainer of the Debian packages.
 set -euo pipefail
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
@@ -21,7 +22,7 @@ pack_options=()
 while [ $# -gt 0 ]; do
   case $1 in
     -h | --help)
-      sed -n '2,8s/^# //p' "${BASH_SOURCE[0]}"
+      sed -n '2,9s/^# //p' "${BASH_SOURCE[0]}"
       exit 0
       ;;
     --tag | --repository | --last-release) [ -n "${2:-}" ] || fail "$1 needs a value" ;;&

@@ -95,7 +95,8 @@ public sealed class OutsideProject : IDisposable
     /// <param name="item"><c>Reference</c>: assemblies of packages; <c>Analyzer</c>: ids of packages; <c>Using</c>: namespaces.</param>
     public IEnumerable<string> InputsOf(string name, string item) => File.ReadAllLines(PathOf($"{name}/{item}.txt")).Distinct();
 
-    public Task<string> StartAsync(string name, params string[] arguments) => SucceedAsync("dotnet", ["exec", PathOf($"{name}/bin/Release/net11.0/{name}.dll"), .. arguments]);
+    public Task<string> StartAsync(string name, params string[] arguments) =>
+        SucceedAsync("dotnet", ["exec", PathOf($"{name}/bin/Release/net11.0/{name}.dll"), .. arguments]);
 
     public Task InstallToolAsync() => SucceedAsync(
         "dotnet", "tool", "install", "Checkpoint.Tool", "--version", Version, "--tool-path", PathOf("tools"), "--add-source", Packages, "--ignore-failed-sources");

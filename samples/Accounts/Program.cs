@@ -61,11 +61,11 @@ async Task<int> OpenPartsAsync(CancellationToken stopping)
         catch (CheckpointException away) when (away.Status is AisStatus.TryAgain or AisStatus.Timeout)
         {
             // Each call has waited for its timeout, so this loop needs no pause.
-            await Console.Error.WriteLineAsync($"Accounts waits for its clusters: {away.Message}");
+            await Console.Error.WriteLineAsync($"Accounts waits for its clusters: {away.Message}", stopping);
         }
         catch (WrongPartsException wrong)
         {
-            await Console.Error.WriteLineAsync($"Accounts cannot start: {wrong.Message}");
+            await Console.Error.WriteLineAsync($"Accounts cannot start: {wrong.Message}", stopping);
             app.Lifetime.StopApplication();
             return 1;
         }

@@ -25,7 +25,7 @@ internal sealed class Comparison(IReadOnlyList<WritePath> paths, TimeSpan turn)
             }
 
             var rates = string.Join(' ', paths.Select(path => $"{samples[path][^1].Many.PerSecond,7:N0}"));
-            await Console.Error.WriteLineAsync($"{(round <= warmUps ? "warm-up" : "round  ")} {round,2}: {rates} per second");
+            await Console.Error.WriteLineAsync($"{(round <= warmUps ? "warm-up" : "round  ")} {round,2}: {rates} per second", cancel);
         }
 
         Console.WriteLine($"| Path | 1 in flight: p50 µs | p99 µs | CPU µs | {ManyInFlight} in flight: per second | CPU µs |");

@@ -59,7 +59,7 @@ internal sealed class LiteralCluster(string hocon) : IAsyncDisposable
             if (line == wanted)
                 return;
             if (line != LiteralNode.Joined)
-                await Console.Error.WriteLineAsync(line);
+                await Console.Error.WriteLineAsync(line, cancel);
         }
     }
 

@@ -80,8 +80,8 @@ simulated() { # NAME
     mirror) run_seeded_tests "$1" 'FullyQualifiedName~Mirror&Category!=Long' | grep . || run_seeded_tests "$1" 'FullyQualifiedName~Mirror'; return ;;
     disks | journals | remotes | standbys | moves) schedules=$((schedules * 8)) ;;
   esac
-  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net11.0/Checkpoint.Simulation" --schedules "$schedules" --seed 1 --kind "$kind" \
-    >"$results/$1.simulation" 2>&1 || status=$?
+  CHECKPOINT_MUTANT=$1 "$tree/tools/Checkpoint.Simulation/bin/Release/net11.0/Checkpoint.Simulation" \
+    --schedules "$schedules" --seed 1 --kind "$kind" >"$results/$1.simulation" 2>&1 || status=$?
   # A simulation that refuses its arguments has found nothing.
   [ "$status" != 2 ] || usage_error "$1 has the unknown kind '$kind' in mutants.txt"
   [ "$status" = 0 ] || echo "simulation: $results/$1.simulation"

@@ -55,9 +55,10 @@ public sealed class Witness(string tool, IReadOnlyList<string> sockets)
                     break;
             }
 
-            await answers.WriteLineAsync(_faults.IsEmpty && !writing.IsFaulted
+            var verdict = _faults.IsEmpty && !writing.IsFaulted
                 ? $"ok: {_mustExist.Count(write => write.Value)} acknowledged writes, {_comparisons} comparisons with status"
-                : $"wrong: {string.Join("; ", _faults.Take(5))} {writing.Exception?.Message}".ReplaceLineEndings(" | "));
+                : $"wrong: {string.Join("; ", _faults.Take(5))} {writing.Exception?.Message}".ReplaceLineEndings(" | ");
+            await answers.WriteLineAsync(verdict, cancel);
             _faults.Clear();
         }
     }
