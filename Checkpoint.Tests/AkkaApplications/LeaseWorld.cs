@@ -13,7 +13,7 @@ internal sealed class LeaseWorld : IAsyncDisposable
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    private readonly SteppedClock _time = new();
+    private readonly SteppedClock _time = new(new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero));
     private readonly List<Lease> _leases = [];
     private FakeCheckpointService _service;
     private long _restoredAfter = long.MaxValue;
@@ -86,7 +86,6 @@ internal sealed class LeaseWorld : IAsyncDisposable
             _times = new TimeoutSettings(TimeSpan.FromSeconds(2), timeout, TimeSpan.FromSeconds(5));
             Clock = new FaultyClock(world._time);
             _keeper = new LeaseKeeper(new LeaseSetup(ConnectAsync, _times, Clock, Warnings.Add) { RunBlocking = RunInline });
-            world._time.Advance(TimeSpan.Zero);
         }
 
         public FaultyClock Clock { get; }

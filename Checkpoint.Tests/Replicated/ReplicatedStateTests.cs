@@ -130,7 +130,7 @@ public sealed class ReplicatedStateTests : IAsyncLifetime
     [Fact(DisplayName = "A copy that was paused reports its lag before any of its timers has fired")]
     public async Task Paused()
     {
-        var time = new SteppedClock();
+        var time = new SteppedClock(new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero));
         var clock = new LeaseWorld.FaultyClock(time);
         await using var service = new FakeCheckpointService(clock);
         var client = await service.ConnectAsync();

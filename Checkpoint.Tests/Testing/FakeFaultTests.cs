@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Checkpoint.Client;
 using Checkpoint.Testing;
+using Checkpoint.Tests.Replicated;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Checkpoint.Tests.Testing;
@@ -55,6 +56,19 @@ public sealed class FakeFaultTests : IAsyncLifetime
 
         Assert.Equal(term.Fencing, await leading.WaitAsync(TestCluster.Patience));
         Assert.False(term.Lost.IsCancellationRequested);
+    }
+
+    [Fact(DisplayName = "Small steps end no term of replicated state either, although its follower uses the clock on other threads")]
+    public async Task Small_steps_beside_a_follower()
+    {
+        await using var active = new Instance(_client);
+        var (state, ended) = await active.NextTermAsync();
+
+        for (var step = 0; step < 10_000; step++)
+            _clock.Advance(TimeSpan.FromMilliseconds(500));
+
+        await state.SetAsync("a", new(1));
+        Assert.False(ended.IsCompleted);
     }
 
     [Fact(DisplayName = "A jump of the clock ends the present term, and not the next one")]

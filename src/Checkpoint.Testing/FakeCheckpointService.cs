@@ -19,6 +19,7 @@ public sealed class FakeCheckpointService : IAsyncDisposable
     /// <summary>Retentions and expirations are looked at with each call, and while nobody calls so often.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
 
+    private readonly ClockCopy? _copy;
     private readonly SteadyClock _clock;
     private readonly FakeHost _host;
     private readonly FakeNames _names;
@@ -32,10 +33,11 @@ public sealed class FakeCheckpointService : IAsyncDisposable
     /// <param name="clock">By which calls, retentions and expirations go, for example a <c>FakeTimeProvider</c>; null is the system's.</param>
     public FakeCheckpointService(TimeProvider? clock = null)
     {
-        _clock = new SteadyClock(clock ?? TimeProvider.System);
+        _copy = ClockCopy.Of(clock);
+        _clock = new SteadyClock(_copy?.Clock ?? clock ?? TimeProvider.System);
         _host = new FakeHost(_clock);
         _names = new FakeNames(_host);
-        Leases = new FakeLeases(_clock);
+        Leases = new FakeLeases(_clock, countsJumps: clock is not null && clock != TimeProvider.System);
         _timer = _clock.CreateTimer(_ => OnTick(), null, LookInterval, LookInterval);
     }
 
@@ -78,6 +80,7 @@ public sealed class FakeCheckpointService : IAsyncDisposable
         await _timer.DisposeAsync().ConfigureAwait(false);
         foreach (var session in Sessions())
             session.Break("the service has ended");
+        _copy?.Dispose();
     }
 
     /// <summary>

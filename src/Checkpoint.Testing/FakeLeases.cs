@@ -6,7 +6,8 @@ namespace Checkpoint.Testing;
 /// Decides when a leader's lease ends. A leader renews it on a thread of its own, which cannot keep up with a test that advances its clock
 /// in a loop. So leases have no end here, except that a jump of the clock ends all that were given before it, as a paused machine would.
 /// </summary>
-internal sealed class FakeLeases(TimeProvider clock)
+/// <param name="countsJumps">False for the real clock, which jumps whenever the machine is busy.</param>
+internal sealed class FakeLeases(TimeProvider clock, bool countsJumps)
 {
     /// <summary>The default of <c>checkpoint.replication.lease</c>.</summary>
     private static readonly TimeSpan StepMax = TimeSpan.FromMilliseconds(500);
@@ -22,7 +23,7 @@ internal sealed class FakeLeases(TimeProvider clock)
         lock (_gate)
         {
             var now = clock.GetTimestamp();
-            if (clock.GetElapsedTime(_seenAt, now) > StepMax)
+            if (countsJumps && clock.GetElapsedTime(_seenAt, now) > StepMax)
                 _jumps++;
             _seenAt = now;
         }

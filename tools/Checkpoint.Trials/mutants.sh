@@ -47,7 +47,6 @@ build_seeded_tests() {
     <Compile Include="../Checkpoint.Tests/Mirrors/MirrorBucketTests.cs;../Checkpoint.Tests/Mirrors/MirrorMachineTests.cs" />
     <Compile Include="../Checkpoint.Tests/Mirrors/PromotionRuleTests.cs" />
     <Compile Include="../Checkpoint.Tests/AkkaApplications/LeaseRuleTests.cs;../Checkpoint.Tests/AkkaApplications/LeaseWorld.cs" />
-    <Compile Include="../Checkpoint.Tests/AkkaApplications/SteppedClock.cs" />
     <Compile Include="../Checkpoint.Tests/Caching/Interposed.cs;../Checkpoint.Tests/Seed.cs" />
     <ProjectReference Include="../src/Checkpoint.AkkaHosting/Checkpoint.AkkaHosting.csproj" />
     <ProjectReference Include="../src/Checkpoint.Testing/Checkpoint.Testing.csproj" />

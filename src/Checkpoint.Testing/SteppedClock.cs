@@ -1,14 +1,11 @@
-namespace Checkpoint.Tests.AkkaApplications;
+namespace Checkpoint.Testing;
 
-/// <summary>
-/// A test clock whose timers fire only in <see cref="Advance"/>. Those of FakeTimeProvider fire on any thread that reads the time, and
-/// its Advance then returns before they have run.
-/// </summary>
-internal sealed class SteppedClock : TimeProvider
+/// <summary>A test clock whose timers fire in <see cref="Advance"/>, and never on a thread that reads the time.</summary>
+internal sealed class SteppedClock(DateTimeOffset start) : TimeProvider
 {
     private readonly List<SteppedTimer> _timers = [];
-    private long _now = new DateTimeOffset(2000, 1, 1, 0, 0, 0, TimeSpan.Zero).Ticks;
-    private bool _isFiring;
+    private long _now = start.UtcTicks;
+    private int _isFiring;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -27,12 +24,17 @@ internal sealed class SteppedClock : TimeProvider
     public void Advance(TimeSpan time)
     {
         Interlocked.Add(ref _now, time.Ticks);
-        if (_isFiring)
+        if (Interlocked.Exchange(ref _isFiring, 1) == 1)
             return;
-        _isFiring = true;
-        while (TakeDue() is { } timer)
-            timer.Callback();
-        _isFiring = false;
+        try
+        {
+            while (TakeDue() is { } timer)
+                timer.Callback();
+        }
+        finally
+        {
+            Volatile.Write(ref _isFiring, 0);
+        }
     }
 
     private SteppedTimer? TakeDue()
@@ -40,7 +42,7 @@ internal sealed class SteppedClock : TimeProvider
         lock (_timers)
         {
             var first = _timers.Where(timer => timer.DueAt <= _now).MinBy(timer => timer.DueAt);
-            first?.Change(first.Period > TimeSpan.Zero ? first.Period : Timeout.InfiniteTimeSpan, first.Period);
+            first?.Repeat(first.Period);
             return first;
         }
     }
@@ -55,17 +57,18 @@ internal sealed class SteppedClock : TimeProvider
 
         public TimeSpan Period { get; private set; }
 
+        /// <summary>A timer that is due at once waits for no step, unless one is under way.</summary>
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            lock (clock._timers)
-            {
-                clock._timers.Remove(this);
-                (DueAt, Period) = (clock.GetTimestamp() + dueTime.Ticks, period);
-                if (!_isDisposed && dueTime != Timeout.InfiniteTimeSpan)
-                    clock._timers.Add(this);
-                return !_isDisposed;
-            }
+            if (dueTime != TimeSpan.Zero || Volatile.Read(ref clock._isFiring) == 1)
+                return Schedule(dueTime, period);
+            var isAlive = Repeat(period);
+            if (isAlive)
+                callback();
+            return isAlive;
         }
+
+        public bool Repeat(TimeSpan period) => Schedule(period > TimeSpan.Zero ? period : Timeout.InfiniteTimeSpan, period);
 
         public void Dispose()
         {
@@ -80,6 +83,18 @@ internal sealed class SteppedClock : TimeProvider
         {
             Dispose();
             return ValueTask.CompletedTask;
+        }
+
+        private bool Schedule(TimeSpan dueTime, TimeSpan period)
+        {
+            lock (clock._timers)
+            {
+                clock._timers.Remove(this);
+                (DueAt, Period) = (clock.GetTimestamp() + dueTime.Ticks, period);
+                if (!_isDisposed && dueTime != Timeout.InfiniteTimeSpan)
+                    clock._timers.Add(this);
+                return !_isDisposed;
+            }
         }
     }
 }
