@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Checkpoint.Transport.Secrets;
 using Checkpoint.Transport.Tls;
 
@@ -28,6 +29,19 @@ internal sealed record Security(TlsSource? Tls, SharedSecret? Secret, Role Own)
         Tls?.Current is { } tls ? stream => stream.AuthenticateAsServerAsync(tls.ForServer(), stop) : null,
         (stream, secret) => SecretHandshake.AsServerAsync(stream, secret, Own, ((IPEndPoint)socket.LocalEndPoint!).Port, stop));
 
+    /// <summary>The runtime wraps the reason of <see cref="TlsCredentials"/> in an exception whose own message names no cause.</summary>
+    private static async Task EncryptAsync(SslStream stream, Func<SslStream, Task> encrypt)
+    {
+        try
+        {
+            await encrypt(stream).ConfigureAwait(false);
+        }
+        catch (AuthenticationException failed) when (failed.InnerException is AuthenticationException reason)
+        {
+            throw new AuthenticationException(reason.Message, failed);
+        }
+    }
+
     private async Task<(Stream Stream, Role? Peer)> SecureAsync(
         Stream stream, Func<SslStream, Task>? encrypt, Func<Stream, SharedSecret, Task<(Stream, Role)>> prove)
     {
@@ -37,7 +51,7 @@ internal sealed record Security(TlsSource? Tls, SharedSecret? Secret, Role Own)
             {
                 var secured = new SslStream(stream, leaveInnerStreamOpen: false);
                 stream = secured;
-                await encrypt(secured).ConfigureAwait(false);
+                await EncryptAsync(secured, encrypt).ConfigureAwait(false);
             }
 
             if (Secret is null && Tls is null)

@@ -143,6 +143,12 @@ internal static class SecretHandshake
             throw new AuthenticationException(
                 "the other side broke off the handshake: it refuses this side's credentials, or the network loses large packets (MTU).", e);
         }
+        catch (IOException e) when (e.GetBaseException() is CryptographicException alert)
+        {
+            // With TLS 1.3, the refusal of a certificate comes as an alert in place of the first answer, and then the connection ends.
+            throw new AuthenticationException(
+                "the other side broke off the handshake: it refuses this side's credentials.", new EndOfStreamException(alert.Message));
+        }
 
         return bytes;
     }
