@@ -11,8 +11,7 @@ public sealed class StandardStreamTests
     /// <summary>Far above --timeout, far below "never" on a machine that does much else.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    [Theory(DisplayName = "put ends with a message when its input is closed, and when it does not end within --timeout")]
-    [InlineData("exec \"$@\" <&-", "-", "standard input is closed")]
+    [Theory(DisplayName = "put ends with a message when its input does not end within --timeout")]
     [InlineData("mkfifo \"$FIFO\"; exec 3<>\"$FIFO\"; exec \"$@\" <&3", "-", "standard input has not ended within 500ms (--timeout); nothing was sent")]
     [InlineData("mkfifo \"$FIFO\"; exec \"$@\"", "$FIFO", "$FIFO has not ended within 500ms (--timeout); nothing was sent")]
     public async Task Put_without_an_end(string script, string file, string message)
@@ -38,7 +37,7 @@ public sealed class StandardStreamTests
     [InlineData("\"$@\" 2>/dev/full", ExitCode.Refused, "", "get", "words", "refused")]
     [InlineData("\"$@\" 2>&-", ExitCode.Refused, "", "get", "words", "refused")]
     [InlineData("\"$@\" 2>/dev/full", ExitCode.Usage, "", "nonsense")]
-    [InlineData("\"$@\" <&- >&- 2>&-", ExitCode.Refused, "", "get", "words", "refused")]
+    [InlineData("\"$@\" >&- 2>&-", ExitCode.Refused, "", "get", "words", "refused")]
     public async Task Outputs(string script, int exitCode, string error, params string[] arguments)
     {
         await using var host = new FakeGateway(request => request.Command is SessionProtocol.Read { Elements: [{ Id: var section }] } && section.ToString() == "refused"

@@ -6,12 +6,8 @@ namespace Checkpoint.Cli.Streams;
 /// </summary>
 internal static class StandardStreams
 {
-    private const int InputNumber = 0;
     private const int OutputNumber = 1;
     private const int ErrorNumber = 2;
-
-    /// <summary>When it was closed, reading throws <see cref="IOException"/>.</summary>
-    public static Stream Input() => WasOpen(InputNumber) ? Console.OpenStandardInput() : new ClosedStream("standard input is closed");
 
     /// <summary>Writes fail with <see cref="IOException"/>, with <see cref="ReaderGoneException"/> when nobody reads them any more.</summary>
     public static Stream Output() => WasOpen(OutputNumber) ? new DescriptorStream(OutputNumber) : new ClosedStream("standard output is closed");

@@ -42,7 +42,7 @@ public sealed class Terminal(
     public static Terminal OfProcess() => new(
         StandardStreams.Output(),
         new StreamWriter(StandardStreams.Error(), new UTF8Encoding(false)) { AutoFlush = true, NewLine = "\n" },
-        StandardStreams.Input(),
+        Console.OpenStandardInput(),
         !Console.IsOutputRedirected,
         !Console.IsErrorRedirected,
         Environment.GetEnvironmentVariable,
