@@ -3,7 +3,7 @@
 
 #include "base/deadline.h"
 #include "calls/handle_call.h"
-#include "calls/tracked_reads.h"
+#include "standby/tracked_reads.h"
 
 /* Sections that the host tells, and shows, at a time. */
 enum { SECTIONS_AHEAD = 64 };

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "calls/handle_call.h"
-#include "calls/tracked_reads.h"
+#include "standby/tracked_reads.h"
 
 /* Before the handle in the order of checks: the first element that is wrong whatever the checkpoint is, or -1. */
 static int64_t wrong_element(const struct rules *rules, const SaCkptIOVectorElementT *vector, SaUint32T count)

@@ -1,4 +1,4 @@
-#include "calls/tracked_reads.h"
+#include "standby/tracked_reads.h"
 
 #include "base/deadline.h"
 #include "session/async.h"
