@@ -38,6 +38,10 @@ public sealed class ServeSpecs : IDisposable
         while (line?.Contains("Ctrl-C", StringComparison.Ordinal) == false)
             line = await serve.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience);
         Assert.StartsWith("Programs need the connection string, because the socket's path is longer", line, StringComparison.Ordinal);
+
+        // After a kill, its host would still write into the home while that is deleted.
+        Signals.Send(serve.Pid, Signal.Term);
+        Assert.Equal(ExitCode.Ok, (await serve.EndAsync()).ExitCode);
     }
 
     [Fact(DisplayName = "Programs find serve with no option; it replaces a killed host, keeps content over a restart, and takes its hosts along when it is killed")]

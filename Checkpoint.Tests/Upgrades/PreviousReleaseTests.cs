@@ -19,7 +19,9 @@ public sealed class PreviousReleaseTests
         var seeds = Enumerable.Range(1, SchedulesPerKind).Select(seed => (ulong)seed);
         HashSet<Type> unseen = [.. typeof(HostMessage).GetNestedTypes()];
 
-        foreach (var (kind, seed) in Enum.GetValues<ScheduleKind>().SelectMany(_ => seeds, (kind, seed) => (kind, seed)))
+        // At protocol 10, a real session refuses the calls of replicated state before any host hears of them (SessionLeaderTests).
+        var kinds = Enum.GetValues<ScheduleKind>().Except([ScheduleKind.Leaders]);
+        foreach (var (kind, seed) in kinds.SelectMany(_ => seeds, (kind, seed) => (kind, seed)))
         {
             var profile = SimProfile.Of(kind, seed) with { FirstProtocol = 10, Upgrades = false };
             ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
