@@ -23,7 +23,7 @@ public static class CheckpointEntities
     /// configuration, and <see cref="NodeServices.Agent"/> set.
     /// </summary>
     /// <returns>Whom to ask: it asks the name's home until the answer comes, and stops when this host's shard region does.</returns>
-    public static IActorRef Start(ActorSystem system, NodeServices node, CheckpointEntityOptions options)
+    public static IActorRef Start(ActorSystem system, NodeServices node, CheckpointEntityOptions options, Func<IncarnationId> newId)
     {
         if (node.Agent.IsNobody())
             throw new ArgumentException("the agent must be there before the entities", nameof(node));
@@ -40,7 +40,7 @@ public static class CheckpointEntities
 
         // No command is admitted before the caller has told of a view.
         Props Entity(string id) => CheckpointActor.Props(
-            id, node, options.ForRun(node.Counters.Entities), RegistryOf, () => new IncarnationId(Guid.NewGuid()), waker.Value, admission!);
+            id, node, options.ForRun(node.Counters.Entities), RegistryOf, newId, waker.Value, admission!);
 
         void OnShardStarted()
         {

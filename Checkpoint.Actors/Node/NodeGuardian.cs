@@ -106,7 +106,9 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers
             Transit = new TransitBudgets(options.Sessions.NodeInFlightBytesMax, clock),
         };
         var entities = options.Entities with { ContentMaxBytes = options.Machine.BytesMax };
-        services = services with { Checkpoints = Context.Watch(CheckpointEntities.Start(Context.System, services, entities)) };
+        var checkpoints = CheckpointEntities.Start(
+            Context.System, services, entities, () => pool.DrawIncarnation(held.Count, Guid.NewGuid));
+        services = services with { Checkpoints = Context.Watch(checkpoints) };
         Watched(DigestMaker.Props(services), DigestMaker.Name);
         var settings = new SessionSettings(options.Sessions, options.Journal, options.Faults) 
         {

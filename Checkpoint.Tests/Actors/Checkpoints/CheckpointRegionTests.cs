@@ -124,7 +124,8 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
         var agent = new StandInAgent(CreateTestProbe()) { Hosts = [host] };
         Sys.ActorOf(Props.Create(() => new StandInHost(host)), "checkpoint");
         var options = CheckpointEntityOptions.From(Config.Empty) with { AbsentLinger = linger };
-        var caller = CheckpointEntities.Start(Sys, new NodeServices(host, "node", TimeProvider.System) { Agent = agent.Ref }, options);
+        var caller = CheckpointEntities.Start(
+            Sys, new NodeServices(host, "node", TimeProvider.System) { Agent = agent.Ref }, options, () => new(Guid.NewGuid()));
         await caller.Ask<ActorIdentity>(new Identify(null), Patience); // It listens now.
         Sys.EventStream.Publish(new ReplicaAgentProtocol.ViewServing(1, [host]));
         return (caller, host, agent);

@@ -105,7 +105,7 @@ internal static class FaultCommands
             [
                 Number("minutes", ChurnTrial.JudgedFromMinutes, "How long it runs"),
                 Number("checkpoints", 10_000, "The number of checkpoints", min: 4),
-                Number("rate", 40, "Opens per second, of which half replace a checkpoint", max: 1000),
+                Number("rate", 100, "Opens per second, of which half replace a checkpoint", max: 1000),
                 Switch("single", "Use only one host, with the profile hocon/carrier.conf"),
             ],
             options => [BuildHost, .. If(options.Has("single"), "use_profile carrier")],
