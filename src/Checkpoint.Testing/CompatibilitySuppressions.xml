@@ -1,0 +1,9 @@
+<?xml version="1.0" encoding="utf-8"?>
+<!-- The host's rules are not in the package's ref folder, so no test compiles against them. -->
+<Suppressions>
+  <Suppression>
+    <DiagnosticId></DiagnosticId>
+    <Left>left</Left>
+    <Right>lib/net11.0/Checkpoint.Actors.dll</Right>
+  </Suppression>
+</Suppressions>
