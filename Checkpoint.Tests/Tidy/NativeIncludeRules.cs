@@ -7,7 +7,7 @@ public sealed partial class NativeIncludeRules
 {
     private const string Source = "Checkpoint.Native/src/";
 
-    private static readonly string[] Layers = ["base", "wire", "tracking", "session", "calls", "linuxha", "membership", "abi"];
+    private static readonly string[] Layers = ["base", "wire", "tracking", "session", "standby", "calls", "linuxha", "membership", "abi"];
 
     [Fact(DisplayName = "A folder of the C library includes only its own headers and those of the folders before it")]
     public void Order()
