@@ -15,6 +15,9 @@ internal sealed class CacheRoom(SharedCheckpoint shared, CacheEviction eviction)
     /// <summary>The primary learns of freed memory from the other hosts' heartbeats. These pauses add up to a second.</summary>
     private const int PausesMax = 50;
 
+    /// <summary>If a write is still refused after this many pauses, another one has taken the room that was made for it.</summary>
+    private const int PausesPerEviction = 20;
+
     /// <summary>One caller at a time, so the others find that there is room.</summary>
     private readonly WorkerThreads _turn = new("cache eviction", 1);
     private readonly Lock _gate = new();
@@ -93,8 +96,12 @@ internal sealed class CacheRoom(SharedCheckpoint shared, CacheEviction eviction)
 
         return true;
 
-        // One write evicts only once for the hosts' memory.
-        async ValueTask<bool> MayPassAsync() =>
-            pauses++ == 0 ? await eviction.TryFreeHostsAsync(checkpoint, footprint).ConfigureAwait(false) : pauses <= PausesMax;
+        async ValueTask<bool> MayPassAsync()
+        {
+            var isFirst = pauses == 0;
+            var hasFreed = pauses++ % PausesPerEviction == 0
+                && await eviction.TryFreeHostsAsync(checkpoint, footprint).ConfigureAwait(false);
+            return isFirst ? hasFreed : pauses <= PausesMax;
+        }
     }
 }
