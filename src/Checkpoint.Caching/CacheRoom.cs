@@ -15,7 +15,7 @@ internal sealed class CacheRoom(SharedCheckpoint shared, CacheEviction eviction)
     /// <summary>The primary learns of freed memory from the other hosts' heartbeats. These pauses add up to a second.</summary>
     private const int PausesMax = 50;
 
-    /// <summary>If a write is still refused after this many pauses, another one has taken the room that was made for it.</summary>
+    /// <summary>If a write is still refused after this many pauses, another one may have taken the room that was made for it.</summary>
     private const int PausesPerEviction = 20;
 
     /// <summary>One caller at a time, so the others find that there is room.</summary>
