@@ -93,6 +93,7 @@ command.SetAction(async (parsed, _) =>
 
         if (parsed.GetValue(supervised))
             HostSignals.LeaveAtEndOfInput(orders);
+        using var collections = relay is null ? null : CollectorSettings.CollectYoungRegularly(TimeProvider.System);
         if (mirror is not null)
             return await MirrorLife.RunAsync(mirror, orders);
         if (relay is not null)

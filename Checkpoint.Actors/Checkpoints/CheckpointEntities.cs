@@ -49,7 +49,8 @@ public static class CheckpointEntities
         }
 
         // It has the same path on every host (design: actor tree of a host).
-        ActorSelection RegistryOf(HostId host) => system.ActorSelection(MemberHost.RegistryPath(MemberHost.AddressOf(host, own)));
+        ICanTell RegistryOf(HostId host) =>
+            new EntityAdmission.RegistryRoute(admission!, system.ActorSelection(MemberHost.RegistryPath(MemberHost.AddressOf(host, own))));
     }
 
     /// <summary>See <see cref="EntityRehearsal"/>: before the host joins, with the journal's plugin warm.</summary>

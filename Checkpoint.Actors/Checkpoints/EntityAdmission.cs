@@ -3,6 +3,7 @@ using Akka.Cluster.Sharding;
 using Checkpoint.Actors.Diagnostics;
 using Checkpoint.Actors.Dispatch;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Sessions;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Checkpoints;
@@ -24,7 +25,7 @@ internal sealed class EntityAdmission : ReceiveActor
     private readonly MemoryWatch _memory;
     private readonly HostCounters _counters;
     private readonly IActorRef _region;
-    private readonly Dictionary<string, IActorRef> _running = [];
+    private readonly Dictionary<string, Run> _running = [];
     private readonly HashSet<string> _starting = [];
     private IReadOnlyList<HostId> _hosts = [];
     private string? _refusal;
@@ -36,6 +37,8 @@ internal sealed class EntityAdmission : ReceiveActor
         (_self, _memory, _counters, _region) = (self, memory, counters, region);
         Receive<CheckpointProtocol.ICommand>(OnCommand);
         Receive<ReplicaAgentProtocol.ViewServing>(OnView);
+        Receive<CallRoll>(OnCallRoll);
+        Receive<SessionRegistryProtocol.Present>(OnPresent);
         Receive<Running>(OnRunning);
         Receive<Started>(started => _starting.Remove(started.EntityId));
         Receive<Stopped>(OnStopped);
@@ -66,9 +69,21 @@ internal sealed class EntityAdmission : ReceiveActor
         void Refuse(AisStatus status, string reason) => Sender.Tell(new CheckpointProtocol.Refused(command.Number, status, reason));
     }
 
+    private void OnCallRoll(CallRoll roll)
+    {
+        if (_running.TryGetValue(CheckpointEntityId.Of(roll.Call.Name), out var run))
+            roll.Registry.Tell(roll.Call with { Number = run.Translate(roll.Call.Number) }, Self);
+    }
+
+    private void OnPresent(SessionRegistryProtocol.Present present)
+    {
+        if (_running.TryGetValue(CheckpointEntityId.Of(present.Name), out var run))
+            run.Entity.Tell(present with { Number = run.Translate(present.Number) });
+    }
+
     private void OnRunning(Running running)
     {
-        _running[running.EntityId] = Sender;
+        _running[running.EntityId] = new Run(Sender);
         _counters.Entities = _running.Count;
         if (_leaver is not null)
             Sender.Tell(CheckpointActor.StopWhenIdle.Instance);
@@ -99,14 +114,38 @@ internal sealed class EntityAdmission : ReceiveActor
     private void TellAll(object message)
     {
         EntityThreads.StepAside(); // There may be thousands.
-        foreach (var entity in _running.Values)
-            entity.Tell(message);
+        foreach (var run in _running.Values)
+            run.Entity.Tell(message);
     }
 
     private void TellWhenEmpty()
     {
         if (_running.Count == 0)
             _leaver?.Tell(Left.Instance);
+    }
+
+    /// <summary>
+    /// A host's session registry, as an entity sees it. The admission sends the roll call in the entity's place, because Akka.Remote
+    /// caches every sender on each of its threads, and would keep thousands of stopped entities.
+    /// </summary>
+    internal sealed class RegistryRoute(IActorRef admission, ICanTell registry) : ICanTell
+    {
+        public void Tell(object message, IActorRef sender) =>
+            admission.Tell(new CallRoll(registry, (SessionRegistryProtocol.RollCall)message), sender);
+    }
+
+    private sealed record CallRoll(ICanTell Registry, SessionRegistryProtocol.RollCall Call) : INoSerializationVerificationNeeded;
+
+    /// <summary>Each run counts its roll calls from 1, so it has a mask of its own: an answer to an earlier run then fits no call.</summary>
+    private readonly struct Run(IActorRef entity)
+    {
+        /// <summary>Its highest bit is set, so that no call gets the number of a refusal.</summary>
+        private readonly ulong _mask = ~(ulong)Random.Shared.NextInt64();
+
+        public IActorRef Entity => entity;
+
+        /// <summary>From the entity's number to the one that is sent, and back.</summary>
+        public ulong Translate(ulong number) => number == RollCallTerms.RefusalNumber ? number : number ^ _mask;
     }
 
     /// <summary>An entity's first message.</summary>

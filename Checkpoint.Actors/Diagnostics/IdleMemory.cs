@@ -20,8 +20,11 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
     /// <summary>The room for young objects is made for load. At rest they are collected after so many bytes, and the rest of that room is never touched.</summary>
     public const long YoungBytesMax = 1024 * 1024;
 
-    /// <summary>A larger heap would take too long to move: the other hosts must not miss heartbeats. For one of 12 MiB all stood still for 0.03 to 0.08 s.</summary>
+    /// <summary>A larger host is not disturbed to save a few megabytes.</summary>
     private const long HeapBytesMax = 64L * 1024 * 1024;
+
+    /// <summary>A busy machine takes up to this long to move a mebibyte of objects, while all threads stand still. Nanoseconds.</summary>
+    private const long PausePerMebibyte = 10 * AisTime.NanosecondsPerMillisecond;
 
     private long _now;
     private long _beganAt = long.MinValue;
@@ -31,9 +34,10 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
 
     /// <summary>Of this process. It stands still for the collection, which another thread begins.</summary>
     /// <param name="contentBytes">A host with much content is not stopped to save a few megabytes.</param>
-    public static IdleMemory OfProcess(Func<long> contentBytes) => new(
+    /// <param name="lease">Nanoseconds.</param>
+    public static IdleMemory OfProcess(Func<long> contentBytes, long lease) => new(
         () => GC.GetTotalAllocatedBytes(),
-        () => ThreadPool.UnsafeQueueUserWorkItem(_ => Collect(contentBytes()), null),
+        () => ThreadPool.UnsafeQueueUserWorkItem(_ => Collect(contentBytes(), lease), null),
         () => ThreadPool.UnsafeQueueUserWorkItem(static _ => GC.Collect(0, GCCollectionMode.Forced, blocking: false), null));
 
     /// <param name="now">Monotonic nanoseconds.</param>
@@ -61,12 +65,21 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
         giveBack();
     }
 
-    private static void Collect(long contentBytes)
+    /// <summary>A pause of more than half the lease could end the terms of this host's leaders.</summary>
+    public static bool CanCompact(long objectBytes, long lease) => (objectBytes >> 20) * PausePerMebibyte <= lease / 2;
+
+    private static void Collect(long contentBytes, long lease)
     {
         // Not the size after the last collection: while one runs in the background, that is the size after the background one before it.
-        if (GC.GetTotalMemory(forceFullCollection: false) + contentBytes > HeapBytesMax)
+        var objectBytes = GC.GetTotalMemory(forceFullCollection: false);
+        if (objectBytes + contentBytes > HeapBytesMax)
             return;
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+
+        // A background collection removes the garbage among the objects, so that the next time may find few enough.
+        if (CanCompact(objectBytes, lease))
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        else
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
         NativeHeap.GiveBack();
     }
 }

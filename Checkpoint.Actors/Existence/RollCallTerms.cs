@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Sessions;
@@ -11,7 +13,7 @@ internal sealed class RollCallTerms(TimeProvider clock)
     /// <summary>No roll call has this number. An answer with it lists no opens, and names the term that the host has answered.</summary>
     public const ulong RefusalNumber = 0;
 
-    private const int KeptMax = 100_000;
+    private const int KeptMin = 50_000;
 
     /// <summary>
     /// Half of the shortest checkpoint.journal.absent-rows-kept: when the last row of a name is purged its terms begin at 1 again, and a
@@ -19,34 +21,31 @@ internal sealed class RollCallTerms(TimeProvider clock)
     /// </summary>
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(30);
 
-    private readonly Dictionary<CheckpointName, (long Term, long At)> _terms = [];
+    /// <summary>By the name's hash, because the names of deleted checkpoints would take several times the memory.</summary>
+    private readonly RecentMap<ulong, (long Term, long At)> _terms = new(KeptMin);
+
+    /// <summary>With a secret seed, nobody can choose two names that have the same hash.</summary>
+    private readonly long _seed = Random.Shared.NextInt64();
 
     /// <param name="opens">Asked only when the call is accepted.</param>
     public SessionRegistryProtocol.Present Answer(
         SessionRegistryProtocol.RollCall call, HostId self, long view, Func<IReadOnlyList<SessionRegistryProtocol.OpenPresent>> opens) =>
         Accept(call.Name, call.Term)
             ? new(call.Name, call.Term, call.Number, self, view, opens())
-            : new(call.Name, _terms[call.Name].Term, RefusalNumber, self, view, []);
+            : new(call.Name, TermOf(call.Name), RefusalNumber, self, view, []);
 
     public bool Accept(CheckpointName name, long term)
     {
-        if (_terms.TryGetValue(name, out var seen) && term < seen.Term && !IsOld(seen.At))
+        var key = KeyOf(name);
+        if (_terms.TryGet(key, out var seen) && term < seen.Term && !IsOld(seen.At))
             return false;
-        _terms[name] = (term, clock.GetTimestamp());
-        if (_terms.Count > KeptMax)
-            Forget();
+        _terms.Set(key, (term, clock.GetTimestamp()));
         return true;
     }
 
     private bool IsOld(long at) => clock.GetElapsedTime(at) > KeptFor;
 
-    private void Forget()
-    {
-        foreach (var (name, seen) in _terms.Where(entry => IsOld(entry.Value.At)).ToList())
-            _terms.Remove(name);
-        if (_terms.Count <= KeptMax)
-            return;
-        foreach (var (name, _) in _terms.OrderBy(entry => entry.Value.At).Take(KeptMax / 4).ToList())
-            _terms.Remove(name);
-    }
+    private long TermOf(CheckpointName name) => _terms.TryGet(KeyOf(name), out var seen) ? seen.Term : 0;
+
+    private ulong KeyOf(CheckpointName name) => XxHash3.HashToUInt64(name.Bytes.Span, _seed);
 }

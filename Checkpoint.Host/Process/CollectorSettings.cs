@@ -27,6 +27,8 @@ internal static class CollectorSettings
     /// <summary>In /proc/PID/stat, counted from 0 behind the program's name.</summary>
     private const int StartTimeField = 19;
 
+    private static readonly TimeSpan YoungAgeMax = TimeSpan.FromMinutes(1);
+
     /// <summary>Does not return where the host has to be replaced, unless the system refuses: then it goes on, only slower.</summary>
     public static void Apply()
     {
@@ -43,6 +45,13 @@ internal static class CollectorSettings
         _ = execv(Environment.ProcessPath ?? "", [.. arguments, null]);
         _ = execv("/proc/self/exe", [.. arguments, null]);
     }
+
+    /// <summary>
+    /// For a relay or mirror, which has no <see cref="Actors.Diagnostics.IdleMemory"/>. Under a light load it would grow for hours,
+    /// until it has used all the room for young objects once.
+    /// </summary>
+    public static ITimer CollectYoungRegularly(TimeProvider clock) =>
+        clock.CreateTimer(static _ => GC.Collect(0), null, YoungAgeMax, YoungAgeMax);
 
     /// <summary>
     /// The runtime names its diagnostic ports after the process id and start time, which execv keeps. The new runtime would find the old files and

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -70,6 +71,26 @@ public sealed class CoalescingSchedulerTests : IDisposable
 
         Assert.Equal(1, ran);
         Assert.Throws<SchedulerException>(() => Actions.ScheduleOnce(TimeSpan.Zero, () => ran++));
+    }
+
+    [Fact(DisplayName = "What is cancelled keeps nothing alive until it would have been due")]
+    public void Cancelled()
+    {
+        using var cancelable = new Cancelable(Actions);
+        var receiver = ScheduleForNewObject(cancelable);
+
+        cancelable.Cancel();
+        GC.Collect();
+
+        Assert.False(receiver.IsAlive);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference ScheduleForNewObject(ICancelable cancelable)
+    {
+        List<int> receiver = [];
+        Actions.ScheduleOnce(TimeSpan.FromHours(1), receiver.Clear, cancelable);
+        return new WeakReference(receiver);
     }
 
     private static T Take<T>(BlockingCollection<T> from) => from.TryTake(out var item, Patience) ? item : throw new TimeoutException($"nothing ran within {Patience}");

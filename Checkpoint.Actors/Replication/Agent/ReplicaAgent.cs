@@ -56,7 +56,6 @@ public sealed partial class ReplicaAgent : UntypedActor
     private Metronome? _ticks;
     private RedoThread? _redo;
     private readonly IdleMemory? _idleMemory;
-    private readonly HeapCompactor? _compactor;
     private bool _isResting;
     private bool _isStirred;
     private long _stirredAt;
@@ -81,8 +80,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     {
         var agent = Self;
         (_machine, _self, _clock, _options, _neighbours, _faults, _memory) = (machine, self, clock, options, neighbours, faults, memory);
-        _idleMemory = options.OwnsProcess ? IdleMemory.OfProcess(memory.ContentBytes) : null;
-        _compactor = options.OwnsProcess ? HeapCompactor.OfProcess(machine.Machine.Detection, LogCompaction) : null;
+        _idleMemory = options.OwnsProcess ? IdleMemory.OfProcess(memory.ContentBytes, machine.Machine.Lease) : null;
         machine.Takeovers.Told = line => _log.Info("{0}", line);
         _pace = new JobPace(options.Tick.Ticks * 100);
         _members = new ClusterWatch(Cluster.Get(Context.System));
@@ -230,15 +228,11 @@ public sealed partial class ReplicaAgent : UntypedActor
         }
     }
 
-    private void LogCompaction(TimeSpan pause) =>
-        _log.Info("This host has paused for {0} ms to compact its managed heap.", (long)pause.TotalMilliseconds);
-
     private void OnTick()
     {
         var now = _clock.GetTimestamp();
         _memory.Tick(now);
         _idleMemory?.Tick(now, wasAtRest: _isResting && _served == _machine.Served);
-        _compactor?.Tick(now);
         _served = _machine.Served;
         while (_stalled.TryTake(now, out var frame))
             Handle(frame);

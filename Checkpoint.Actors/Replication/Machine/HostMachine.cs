@@ -54,8 +54,8 @@ public sealed partial class HostMachine
     /// <summary>Filled in by the machine, and with the first calls after each by whoever answers clients.</summary>
     public TakeoverLog Takeovers => _context.Takeovers;
 
-    /// <summary>The detection time in nanoseconds.</summary>
-    internal long Detection => _context.Options.Detection;
+    /// <summary>The length of a lease in nanoseconds.</summary>
+    internal long Lease => _context.Options.Lease;
 
     /// <param name="seed">For ids that the machine makes up.</param>
     /// <param name="memory">Where the tables are; null for one with the default settings.</param>

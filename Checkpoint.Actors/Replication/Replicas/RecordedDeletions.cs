@@ -1,3 +1,4 @@
+using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -8,22 +9,18 @@ namespace Checkpoint.Actors.Replication;
 /// </summary>
 internal sealed class RecordedDeletions(Replicas replicas)
 {
-    /// <summary>They take about 6 MiB.</summary>
-    private const int CountMax = 100_000;
+    /// <summary>Up to twice as many are kept, which take about 3 MiB.</summary>
+    private const int CountMin = 50_000;
 
-    private readonly HashSet<IncarnationId> _ids = [];
-    private readonly Queue<IncarnationId> _byAge = new();
+    private readonly RecentMap<IncarnationId, ValueTuple> _ids = new(CountMin);
 
-    public bool Contains(IncarnationId id) => _ids.Contains(id) || (replicas.Peek(id) is { } replica && IsDeletion(replica));
+    public bool Contains(IncarnationId id) => _ids.TryGet(id, out _) || (replicas.Peek(id) is { } replica && IsDeletion(replica));
 
     public void OnGone(Replica replica)
     {
         var hasMirror = replicas.Linked(MirrorReport.Checkpoint) is not null;
-        if (!hasMirror || !replica.IsSaved || !IsDeletion(replica) || !_ids.Add(replica.Id))
-            return;
-        _byAge.Enqueue(replica.Id);
-        if (_byAge.Count > CountMax)
-            _ids.Remove(_byAge.Dequeue());
+        if (hasMirror && replica.IsSaved && IsDeletion(replica))
+            _ids.Set(replica.Id, default);
     }
 
     /// <summary>The content of a quarantined replica was lost before anybody deleted it.</summary>

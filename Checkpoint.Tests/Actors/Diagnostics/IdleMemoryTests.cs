@@ -43,6 +43,14 @@ public sealed class IdleMemoryTests
         }
     }
 
+    [Theory(DisplayName = "A heap is compacted only if the pause stays within half the lease")]
+    [InlineData(25, 500, true)]
+    [InlineData(26, 500, false)]
+    [InlineData(10, 200, true)]
+    [InlineData(25, 200, false)]
+    public void Pause(long mebibytes, long leaseMilliseconds, bool isCompacted) =>
+        Assert.Equal(isCompacted, IdleMemory.CanCompact(mebibytes << 20, leaseMilliseconds * 1_000_000));
+
     private int GivenIn(IdleMemory memory, int busyOf100)
     {
         var before = _given;

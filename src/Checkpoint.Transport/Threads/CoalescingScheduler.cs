@@ -100,7 +100,11 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         while (Next() is { } entry)
         {
             if (entry.IsCancelled || !TryRun(entry) || entry.Interval is not { } interval)
+            {
+                entry.Dispose();
                 continue;
+            }
+
             lock (_gate)
             {
                 if (_isOver)
@@ -140,8 +144,7 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     {
         try
         {
-            if (!entry.IsCancelled)
-                entry.Action();
+            entry.Run();
             return true;
         }
         catch (Exception e)
@@ -153,16 +156,28 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     private static TimeSpan RoundUp(TimeSpan time, TimeSpan grid) => TimeSpan.FromTicks((time.Ticks + grid.Ticks - 1) / grid.Ticks * grid.Ticks);
 
-    private sealed class Entry(Action action, TimeSpan? interval, TimeSpan grid, ICancelable? cancelable)
+    /// <summary>A cancelled entry stays in the queue until it is due. It drops its action at once, which may refer to a stopped actor.</summary>
+    private sealed class Entry : IDisposable
     {
-        public Action Action { get; } = action;
+        private CancellationTokenRegistration _registration;
+        private volatile Action? _action;
 
-        public TimeSpan? Interval { get; } = interval;
+        public Entry(Action action, TimeSpan? interval, TimeSpan grid, ICancelable? cancelable)
+        {
+            (_action, Interval, Grid) = (action, interval, grid);
+            _registration = cancelable?.Token.UnsafeRegister(static entry => ((Entry)entry!)._action = null, this) ?? default;
+        }
 
-        public TimeSpan Grid { get; } = grid;
+        public TimeSpan? Interval { get; }
+
+        public TimeSpan Grid { get; }
 
         public TimeSpan DueAt { get; set; }
 
-        public bool IsCancelled => cancelable?.IsCancellationRequested == true;
+        public bool IsCancelled => _action is null;
+
+        public void Run() => _action?.Invoke();
+
+        public void Dispose() => _registration.Dispose();
     }
 }
