@@ -2,6 +2,7 @@
  * The ways in which a daemon ends or moves. The host is a stand-in in a child process, so that it adds no thread to this one.
  * usage: daemon CASE. Prints the outcome (Checkpoint.Tests/Native/DaemonTests.cs).
  */
+#include <dlfcn.h>
 #include <pthread.h>
 #include <saCkpt.h>
 #include <signal.h>
@@ -27,6 +28,20 @@ static pthread_t dispatcher;
 static atomic_int dispatcher_id;
 static volatile sig_atomic_t finalized;
 static _Thread_local bool signals_in_send;
+static _Thread_local bool signals_in_lookup;
+
+/* The first lock of a call is that of the handle table. */
+int pthread_mutex_unlock(pthread_mutex_t *mutex)
+{
+    if (signals_in_lookup) {
+        signals_in_lookup = false;
+        (void)raise(SIGTERM);
+    }
+    int (*unlock)(pthread_mutex_t *);
+    void *symbol = dlsym(RTLD_NEXT, "pthread_mutex_unlock");
+    memcpy((void *)&unlock, (const void *)&symbol, sizeof unlock);
+    return unlock(mutex);
+}
 
 /* The library holds its lock while it sends a small request. */
 ssize_t sendmsg(int descriptor, const struct msghdr *message, int flags)
@@ -142,14 +157,16 @@ static void end_by_signal(const char *name)
 {
     SaCkptCheckpointHandleT checkpoint = 0;
     (void)signal(SIGTERM, strcmp(name, "signal-returns") == 0 ? finalize_at_signal : exit_at_signal);
-    at_exit(strcmp(name, "signal-with-dispatcher") == 0 ? finalize_and_join : clean_up);
-    if (strcmp(name, "signal-with-dispatcher") == 0 || strcmp(name, "signal-in-dispatch") == 0)
+    bool joins = strcmp(name, "signal-with-dispatcher") == 0 || strcmp(name, "signal-in-lookup") == 0;
+    at_exit(joins ? finalize_and_join : clean_up);
+    if (joins || strcmp(name, "signal-in-dispatch") == 0)
         start_dispatcher();
     if (strcmp(name, "signal-in-dispatch") == 0) {
         /* NOLINTNEXTLINE(bugprone-bad-signal-to-kill-thread,cert-pos44-c): the handler is to run on that thread. */
         pthread_kill(dispatcher, SIGTERM);
         pthread_join(dispatcher, NULL);
     }
+    signals_in_lookup = strcmp(name, "signal-in-lookup") == 0;
     signals_in_send = strcmp(name, "signal-in-wait") != 0;
     if (signals_in_send)
         unlink_checkpoint();

@@ -11,6 +11,7 @@ public sealed class DaemonTests
     [InlineData("signal-in-send", "unlink 2\nfinalize 1\n")]
     [InlineData("signal-in-wait", "unlink 2\nfinalize 1\n")]
     [InlineData("signal-with-dispatcher", "dispatch 1\nfinalize 1\n")]
+    [InlineData("signal-in-lookup", "dispatch 1\nfinalize 1\n")]
     [InlineData("signal-returns", "unlink 1\nhandler 1\nunlink 9\nfinalize 9\n")]
     public Task Signal_in_a_call(string name, string expected) => ExpectAsync(name, expected);
 

@@ -58,6 +58,20 @@ public sealed class ClientLeakSpecs : IAsyncLifetime
         await ServesAsync("export", Path.Combine(_cluster.Directory, "all.export"), "--socket", _cluster.SocketPath(0));
     }
 
+    [Fact(DisplayName = "At a full host, run says which limit keeps it waiting, and so does run --try when it gives up")]
+    public async Task Run_at_a_full_host()
+    {
+        await _cluster.Start(0, "checkpoint.gateway.clients-max=4").ReadyAsync();
+        Leak(_cluster.SocketPath(0));
+        string[] run = ["run", "--active", "job", "--socket", _cluster.SocketPath(0)];
+
+        await using var waiting = CliProcess.StartBuilt([.. run, "--", "true"]);
+        await using var trying = CliProcess.StartBuilt([.. run, "--try", "--", "true"]);
+
+        Assert.Matches("clients-max.*leaky", (await trying.EndAsync()).Error);
+        await Eventually.TrueAsync("run names the limit", () => Task.FromResult(waiting.ErrorSoFar.Contains("clients-max")));
+    }
+
     [Theory(DisplayName = "A program that leaks clients behind a relay leaves room for others, and the one that refuses it names it")]
     [InlineData(64, 512)]
     [InlineData(512, 64)]

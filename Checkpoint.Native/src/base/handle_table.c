@@ -25,7 +25,7 @@ struct slot {
 
 /* Held for a few instructions, never over I/O. Chunks are never moved or freed, so a fork's child can walk them. */
 static pthread_mutex_t table_lock = PTHREAD_MUTEX_INITIALIZER;
-static struct slot **chunks;
+static struct slot **_Atomic chunks;
 static _Atomic uint32_t chunk_count;
 static uint32_t chunk_room;
 static uint32_t first_free = NO_SLOT;
@@ -156,16 +156,20 @@ struct object *handle_find(uint64_t handle, enum handle_kind kind)
     return object;
 }
 
-bool handle_try_find(uint64_t handle, enum handle_kind kind, struct object **object)
+/*
+ * A lock that stays taken for a second belongs to the interrupted call, and so keeps all other threads out. Each change of the table
+ * publishes a chunk or an object last and withdraws it first, so a search may run in the middle of one.
+ */
+struct object *handle_find_in_handler(uint64_t handle, enum handle_kind kind)
 {
     struct timespec until;
     clock_gettime(CLOCK_REALTIME, &until);
     until.tv_sec++;
-    if (pthread_mutex_timedlock(&table_lock, &until) != 0)
-        return false;
-    *object = retain_found(handle, kind);
-    pthread_mutex_unlock(&table_lock);
-    return true;
+    bool is_locked = pthread_mutex_timedlock(&table_lock, &until) == 0;
+    struct object *object = retain_found(handle, kind);
+    if (is_locked)
+        pthread_mutex_unlock(&table_lock);
+    return object;
 }
 
 bool handle_revoke(struct object *object)

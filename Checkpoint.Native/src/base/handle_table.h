@@ -30,8 +30,8 @@ bool handle_issue(struct object *object);
 /* The object with a reference for the caller, or NULL. */
 struct object *handle_find(uint64_t handle, enum handle_kind kind);
 
-/* The same for a signal handler, whose own thread may hold the table's lock. False if the lock is not free within a second. */
-bool handle_try_find(uint64_t handle, enum handle_kind kind, struct object **object);
+/* The same for a signal handler, whose own thread may hold the table's lock. It then takes a second. */
+struct object *handle_find_in_handler(uint64_t handle, enum handle_kind kind);
 
 /* Ends a handle; false when another thread has done so already. */
 bool handle_revoke(struct object *object);

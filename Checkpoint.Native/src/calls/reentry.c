@@ -43,10 +43,7 @@ void reentry_leave(void)
 
 SaAisErrorT reentry_finalize(SaCkptHandleT handle)
 {
-    struct object *object;
-    if (!handle_try_find(handle, HANDLE_CLIENT, &object))
-        return SA_AIS_ERR_LIBRARY;
-    struct client *client = (struct client *)object;
+    struct client *client = (struct client *)handle_find_in_handler(handle, HANDLE_CLIENT);
     if (client == NULL)
         return SA_AIS_ERR_BAD_HANDLE;
     if (atomic_exchange(&client->is_given_up, true)) {

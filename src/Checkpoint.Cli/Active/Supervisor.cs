@@ -17,6 +17,9 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>After so long without a host it says why, and goes on waiting.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
+
     private readonly ActiveProgram _program = new(plan, terminal);
     private readonly CancellationTokenSource _over = new();
 
@@ -84,7 +87,7 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
         // Accept any host that listens at the socket, now or later. A frozen supervisor keeps its claim, because its program may run on.
         await using var client = CheckpointClient.Create(options, turnLost: (_, why) => _whyLost = why, use: Client.Connection.SessionUse.Everything);
         var watching = WatchOthersAsync(client);
-        await using var late = terminal.Clock.CreateTimer(_ => GiveUpTrying(), null, plan.TryFor ?? Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        await using var late = terminal.Clock.CreateTimer(_ => OnLate(client), null, plan.TryFor ?? SilenceMax, Timeout.InfiniteTimeSpan);
         try
         {
             await client.RunAsActiveAsync(plan.Name, (fencing, lost) => LeadAsync(client, fencing, lost), _over.Token);
@@ -149,11 +152,21 @@ internal sealed class Supervisor(RunPlan plan, Socket channel, Socket beacon, Te
         return true;
     }, _over.Token);
 
-    private void GiveUpTrying()
+    private void OnLate(CheckpointClient client)
     {
         if (_hasStarted || _exitCode.Task.IsCompleted)
             return;
-        var failure = CliFailure.Refused(AisStatus.TryAgain, $"the leadership of {plan.Name} was not decided within --timeout; the program was not started");
+        var whyAway = client.Status == ConnectionStatus.Connected ? null : client.Calls.Trouble.Why;
+        if (plan.TryFor is not null)
+            GiveUpTrying(whyAway is null ? "" : $" ({whyAway})");
+        else if (whyAway is not null)
+            terminal.Error.WriteLine($"checkpoint: waits for its host: {whyAway}");
+    }
+
+    private void GiveUpTrying(string cause)
+    {
+        var failure = CliFailure.Refused(
+            AisStatus.TryAgain, $"the leadership of {plan.Name} was not decided within --timeout{cause}; the program was not started");
         FailureReport.Write(terminal, failure, plan.Json);
         End(failure.ExitCode);
     }
