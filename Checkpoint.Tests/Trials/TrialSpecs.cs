@@ -130,7 +130,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     [Trait("Category", "Release")]
     public Task Applications() =>
         RunAsync(
-            "run.sh applications --rows bullmq,cache,save,refresh,snapshots,standby --entries 100 --sections 100 --warm 0 --rounds 1",
+            "run.sh applications --rows bullmq,cache,standby --sections 100 --warm 0 --rounds 1",
             "standby, this build: seconds to read");
 
     [NeedsFact("etcd", DisplayName = "run.sh times our followers beside etcd's watch, and finds each copy right")]
@@ -138,9 +138,11 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     public Task Follower() => RunAsync(
         "run.sh follower --sections 1000 --seconds 1 --rounds 1 --warm 0", "Every copy was right(?s:.*)FollowAsync: .* times the changes");
 
-    [Fact(DisplayName = "run.sh times commands on a small and a large collection")]
+    [NeedsFact("redis-server", DisplayName = "run.sh sweep times the calls of each interface")]
     [Trait("Category", "Release")]
-    public Task Collections() => RunAsync("run.sh collections --elements 2000 --rounds 1", $@"\| LPUSH \| yes \| {Positive} \| {Positive} ");
+    public Task Sweep() => RunAsync(
+        "run.sh sweep --scales usual,large --sections 20 --handles 5 --milliseconds 10 --warm 0",
+        $@"\| C: attach after a restart, per handle \| {Positive} ");
 
     [NeedsFact("redis-server", DisplayName = "Exports under load are as of one update")]
     [Trait("Category", "Release")]

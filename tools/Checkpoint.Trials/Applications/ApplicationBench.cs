@@ -1,16 +1,14 @@
-using Checkpoint.Caching;
 using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Redis;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.StackExchangeRedis;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Checkpoint.Trials.Applications;
 
 /// <summary>Runs libraries and AIS programs by turns against hosts with stores, those of another revision, and Redis or Valkey.</summary>
 public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
 {
-    public const string Rows = "bullmq,sidekiq,celery,group,django,cache,lock,limiter,save,refresh,snapshots,standby";
+    public const string Rows = "bullmq,sidekiq,celery,group,django,cache,lock,limiter,standby";
 
     private const int Clients = 20;
     private const int ActivePrograms = 5;
@@ -21,8 +19,7 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
 
     protected override IReadOnlyList<int> Ports => _ports;
 
-    public static bool NeedsLibraries(TrialOptions options) =>
-        RowsOf(options).Except(["cache", "save", "refresh", "snapshots", "standby"]).Any();
+    public static bool NeedsLibraries(TrialOptions options) => RowsOf(options).Except(["cache", "standby"]).Any();
 
     protected override async Task RunScenarioAsync()
     {
@@ -43,8 +40,6 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
     private Task RunRowAsync(string row, bool isFirst) => row switch
     {
         "standby" => CompareStandbysAsync(),
-        "snapshots" => CompareSnapshotStoresAsync(),
-        "save" or "refresh" => CompareCachesAsync(row, isFirst),
         "cache" => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartCache(target)))]),
         _ => CompareAsync(row, isFirst, [.. _targets.Select(target => new Workload(target.Name, target, StartProgram(row, target)))]),
     };
@@ -106,7 +101,7 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
     /// <summary>One operation saves and loads a session, whose expiration slides.</summary>
     private Func<int, Task> StartCache(Target target)
     {
-        var cache = RedisCacheOf(target);
+        var cache = Own(new RedisCache(new RedisCacheOptions { Configuration = $"127.0.0.1:{target.Port},password={target.Password}" }));
         var sliding = new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.FromMinutes(20) };
         var value = new byte[500];
         return count => ForAsync(0, count, Clients, async (number, cancel) =>
@@ -116,71 +111,6 @@ public sealed class ApplicationBench(TrialOptions options) : RedisTrial(options)
             var loaded = await cache.GetAsync(key, cancel);
             RedisHistory.Check(loaded?.Length == value.Length, "a session is lost");
         });
-    }
-
-    private RedisCache RedisCacheOf(Target target) =>
-        Own(new RedisCache(new RedisCacheOptions { Configuration = $"127.0.0.1:{target.Port},password={target.Password}" }));
-
-    /// <summary>The cache has the default limits, and a checkpoint of its own that ends with the row.</summary>
-    private async Task<IDistributedCache> OwnCacheAsync(string name, CheckpointClientOptions contact)
-    {
-        var services = new ServiceCollection().AddLogging().AddSingleton<ICheckpointClient>(await ConnectAsync(contact));
-        services.AddCheckpointCache(cache =>
-        {
-            cache.Name = name;
-            cache.Retention = TimeSpan.Zero;
-        });
-        return Own(services.BuildServiceProvider()).GetRequiredService<IDistributedCache>();
-    }
-
-    private async Task CompareCachesAsync(string row, bool isFirst)
-    {
-        List<Workload> loads = [];
-        foreach (var target in _targets.Where(target => target.Hosts.Count > 0))
-        {
-            var byTcp = target.Hosts[0].ClientOptions with { Transport = ClientTransport.Tcp };
-            await AddAsync($"{target.Name}, socket", target, await OwnCacheAsync($"{row}-socket", target.Hosts[0].LocalOptions));
-            await AddAsync($"{target.Name}, TCP", target, await OwnCacheAsync($"{row}-tcp", byTcp));
-        }
-
-        var peer = _targets[^1];
-        await AddAsync(peer.Name, peer, RedisCacheOf(peer));
-        await CompareAsync(row, isFirst, loads);
-
-        async Task AddAsync(string name, Target target, IDistributedCache cache)
-        {
-            var sessions = new SessionLoad(cache, Options.Number("entries"), Options.Number("seed"));
-            await ForAsync(0, Options.Number("entries"), Clients, sessions.SaveAsync);
-            Func<CancellationToken, ValueTask> operation = row == "save" ? sessions.SaveAndLoadAsync : sessions.LoadAndRefreshAsync;
-            loads.Add(new(name, target, count => ForAsync(0, count, Clients, (_, cancel) => operation(cancel))));
-        }
-    }
-
-    /// <summary>In each round all actors save at the same moment, as they do when their node stops.</summary>
-    private async Task CompareSnapshotStoresAsync()
-    {
-        var actors = Options.Number("entries");
-        List<(Target, SnapshotApplication)> applications = [];
-        foreach (var target in _targets.Where(target => target.Hosts.Count > 0))
-        {
-            var client = await ConnectAsync(target.Hosts[0].LocalOptions);
-            applications.Add((target, Own(await SnapshotApplication.StartAsync(client, Cancel))));
-        }
-
-        foreach (var round in Enumerable.Range(1, Options.Number("warm") + Options.Number("rounds")))
-        {
-            foreach (var (target, application) in applications)
-            {
-                var saves = Enumerable.Range(0, actors).Select(actor => application.ReplaceAsync(actor, round, Cancel).AsTask());
-                var saving = await SecondsOfAsync(() => Task.WhenAll(saves));
-                var loading = await SecondsOfAsync(
-                    () => ForAsync(0, actors, Clients, (actor, cancel) => application.LoadAsync(actor, round, cancel)));
-                if (round <= Options.Number("warm"))
-                    continue;
-                Report.Sample($"snapshots, {target.Name}: replaced per second", actors / saving);
-                Report.Sample($"snapshots, {target.Name}: loaded per second", actors / loading);
-            }
-        }
     }
 
     private async Task CompareStandbysAsync()

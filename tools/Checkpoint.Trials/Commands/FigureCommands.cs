@@ -6,6 +6,7 @@ using Checkpoint.Trials.Peers;
 using Checkpoint.Trials.Redis;
 using Checkpoint.Trials.Relays;
 using Checkpoint.Trials.Stores;
+using Checkpoint.Trials.Sweep;
 using static Checkpoint.Trials.Commands.OptionKinds;
 using static Checkpoint.Trials.Commands.Steps;
 
@@ -16,6 +17,25 @@ internal static class FigureCommands
 {
     public static TrialCommand[] All =>
     [
+        new(
+            "sweep",
+            """
+            Times each public call through each interface, in about 10 minutes.
+            It prints the rate, its ratio to the nearest commands of Redis, the CPU time of client and hosts, and how that grows
+            with ten times the sections, handles, checkpoints or clients. One client calls, and both sides save to disk.
+            """,
+            [
+                Text("interfaces", SweepTrial.Interfaces, "Which of them, with commas"),
+                Text("scales", SweepScale.Names, "Which of them, with commas; the others are compared with the first"),
+                Text("call", "", "Only the calls whose names have this prefix"),
+                Number("sections", 1000, "The usual number of sections, keys or elements"),
+                Number("handles", 800, "The usual number of idle handles", max: 800),
+                Number("milliseconds", 200, "How long each call is repeated"),
+                Number("warm", 2, "Rounds of the first scale that do not count", min: 0),
+                Server(),
+            ],
+            options => [BuildHostAndTool, "build_c Sweep/sweep.c", LinkServer(options)],
+            options => new SweepTrial(options)),
         new(
             "peers",
             """

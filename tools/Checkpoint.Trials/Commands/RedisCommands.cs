@@ -94,15 +94,13 @@ internal static class RedisCommands
         new(
             "applications",
             """
-            Times real Redis libraries, our own packages and AIS programs, by turns with Redis (the packages of ./test.sh --long).
+            Times real Redis libraries and AIS programs, by turns with Redis (the packages of ./test.sh --long).
             Each library has 20 clients at the primary. The hosts have stores, and Redis has two replicas and appendonly yes.
-            The rows save and refresh compare Checkpoint.Caching, by the socket and by TCP, with RedisCache on Redis.
             """,
             [
                 Text("rows", ApplicationBench.Rows, "Which of them, with commas"),
                 Text("against", null, "Also run the hosts of this revision"),
                 Server(),
-                Number("entries", 20_000, "Sessions in the rows save and refresh, and actors in the row snapshots"),
                 Number("sections", 40_000, "Of each of the five AIS programs", min: 2),
                 Number("warm", 2, "Rounds of each library that do not count; the first one has ten times as many", min: 0),
                 Rounds(5),
@@ -114,15 +112,6 @@ internal static class RedisCommands
                 .. options.Has("against") ? [$"add_hosts_of {options.Text("against")}"] : Array.Empty<string>(),
             ],
             options => new ApplicationBench(options)),
-        new(
-            "collections",
-            """
-            Times Redis commands on one element of a large collection.
-            They alternate with those on a collection of 100, also while a client of another host writes the key.
-            """,
-            [Number("elements", 100_000, "The size of the large collection"), Rounds(7)],
-            _ => [BuildHost],
-            options => new CollectionBench(options)),
         new(
             "waiters",
             """
