@@ -101,6 +101,7 @@ command.SetAction(async (parsed, _) =>
         HostConfiguration Load() => HostConfiguration.Load(file, settings);
         var configuration = HostConfiguration.Load(parts, limits);
         StandardLines.Use(configuration.Options.Log.Format);
+        ReusedBuffer.IsPoisoning = configuration.Options.Faults is not null;
         var owner = new HostOwner(
             orders,
             Load,

@@ -18,6 +18,10 @@ internal sealed class FrozenRange : IDisposable
     public FrozenRange(Section section, long offset, int length, WriteElement[] pending)
     {
         (_offset, _length, _pending) = (offset, length, pending);
+
+        // These writes may be applied before the copy ends, so their memory must not be reused.
+        foreach (var write in pending)
+            ReusedBuffer.Of(write.Data)?.TryHold();
         _copies = new byte[length < PagedMemory.BytesMin ? 1 : SectionPages.CountOf(length)][];
         _pages = new FrozenBytes[((offset + length - 1) / ContentLimits.PageSizeBytes) - FirstPage + 1];
         for (var index = 0; section.Exists && index < _pages.Length; index++)

@@ -97,7 +97,7 @@ internal sealed partial class GatewayClient : IClientLink, IOutlet
     {
         (_session, _room) = (session, room);
         _requests = new RequestRoom(room.Requests, KnowsOtherHosts ? default : RoomPatience);
-        _reader = new FrameReader(_stream, _limits.InFlightBytesMax, _requests);
+        _reader = new FrameReader(_stream, _limits.InFlightBytesMax, _requests, reusesMemory: true);
         _reader.Feed(_readAhead.Span);
         WatchProcess();
         if (!_readAhead.IsEmpty || !TryWatch())

@@ -110,7 +110,7 @@ public sealed class HostLinks(
                 link.Outgoing.Arrived(arrived.Number, now, _pieces);
             else if (arrival.Piece is LinkPiece.Parcel parcel)
                 _pieces.Add(new LinkPiece.Arrived(parcel.Number));
-            Flush(arrival.From, link, now);
+            Flush(arrival.From, link, now, mayWait: link.DelaysAcknowledgement(arrival));
         }
         catch (OutOfMemoryException e)
         {
@@ -257,6 +257,7 @@ public sealed class HostLinks(
     {
         if (_lastLate is { } last && ReferenceEquals(last.Message, message))
             return last.Bytes;
+        UpdateBuffers.Keep(message);
         var bytes = WorkerThreads.Shared.RunAsync(() => HostMessageCodec.Encode(message));
         bytes.ContinueWith(_ => tell(LinkEncoded.Instance), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         _lastLate = (message, bytes);

@@ -14,29 +14,55 @@ namespace Checkpoint.Actors.Replication.Links;
 internal sealed class IncomingConnection(LinkHello hello, LinkSocket socket, Action<object> tell, Action<IncomingConnection, string?> over)
 {
     private readonly IncomingLink _incoming = new(); // A message of which a part came on the connection before is torn.
+    private ParcelReader? _parcels;
 
     public LinkHello Hello => hello;
 
     /// <summary>On the input thread that has heard the Hello. Returns when the connection is over, or read elsewhere.</summary>
     public void Read(EventLoop events)
     {
+        if (hello.Kind == LinkKind.Bulk)
+        {
+            TimeSlice.Lengthen();
+            _parcels = new(hello.From, socket, _incoming);
+            ReadAll();
+            return;
+        }
+
         var goesOn = GoesOn(reads: false);
         InputThread.Pause();
-        if (hello.Kind == LinkKind.Control && goesOn && events.Add(socket.Descriptor, watched => GoesOn(reads: true, watched)) is not null)
+        if (!goesOn || events.Add(socket.Descriptor, watched => GoesOn(reads: true, watched)) is not null)
             return;
-        if (hello.Kind == LinkKind.Control)
-            TimeSlice.Shorten();
-        else
-            TimeSlice.Lengthen();
-        while (goesOn)
-        {
-            goesOn = GoesOn(reads: true);
-            InputThread.Pause();
-        }
+        TimeSlice.Shorten();
+        ReadAll();
     }
 
     /// <summary>Whoever reads it finds its end.</summary>
     public void Abort() => socket.Abort();
+
+    private void ReadAll()
+    {
+        for (var goesOn = true; goesOn; InputThread.Pause())
+            goesOn = GoesOn(reads: true);
+    }
+
+    /// <returns>False when the other host has closed the connection.</returns>
+    private bool TakeFrames(bool reads)
+    {
+        var isOpen = reads ? socket.Fill() : socket.BeginReading();
+        while (socket.TryTakeFrame(out var frame))
+            tell(LinkArrival.Of(hello.From, frame, _incoming));
+        return isOpen;
+    }
+
+    /// <inheritdoc cref="TakeFrames"/>
+    private bool TakeParcel(ParcelReader parcels)
+    {
+        if (parcels.Read() is not { } arrival)
+            return false;
+        tell(arrival);
+        return true;
+    }
 
     /// <summary>Tells the agent what has come.</summary>
     /// <param name="reads">Once, before that.</param>
@@ -46,10 +72,7 @@ internal sealed class IncomingConnection(LinkHello hello, LinkSocket socket, Act
         string? fault = null;
         try
         {
-            var isOpen = reads ? socket.Fill() : socket.BeginReading();
-            while (socket.TryTakeFrame(out var frame))
-                tell(LinkArrival.Of(hello.From, frame, _incoming));
-            if (isOpen)
+            if (_parcels is null ? TakeFrames(reads) : TakeParcel(_parcels))
                 return true;
         }
         catch (Exception e) when (e is FrameException or WireFormatException)

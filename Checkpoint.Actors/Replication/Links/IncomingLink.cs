@@ -6,7 +6,7 @@ namespace Checkpoint.Actors.Replication.Links;
 /// <summary>
 /// The receiving half of the link from one host; pure. Joins parcels to messages. A message of which a parcel is missing is dropped
 /// without a word: the machine above asks for what it misses. Memory is taken for what arrived, and for the
-/// whole when half of it did, whatever length was announced.
+/// whole when half of it did, whatever length was announced. A message of up to <see cref="ReusedBuffer.BytesMax"/> gets it at once.
 /// </summary>
 public sealed class IncomingLink
 {
@@ -21,19 +21,42 @@ public sealed class IncomingLink
     /// <summary>The whole message when this parcel completes one, else null.</summary>
     public ReadOnlyMemory<byte>? Accept(LinkPiece.Parcel parcel)
     {
+        var space = SpaceFor(parcel);
+        if (!space.IsEmpty)
+            parcel.Bytes.CopyTo(space.Span);
+        return Filled(parcel);
+    }
+
+    /// <summary>Where the chunk's bytes belong; empty if it is dropped. Only their number is used.</summary>
+    public Memory<byte> SpaceFor(LinkPiece.Parcel parcel)
+    {
         if (parcel.Offset == 0)
             Begin(parcel);
         if (!_joining.TryGetValue(parcel.Stream, out var joining))
-            return null; // Its beginning was lost, or it was dropped.
+            return default; // Its beginning was lost, or it was dropped.
         if (joining.Length != parcel.Offset || joining.Total != parcel.Total)
         {
             Drop(parcel.Stream);
-            return null;
+            return default;
         }
 
-        HeldBytes += parcel.Bytes.Length; // Before the room is taken, which may fail: what is held is given back all the same.
-        joining.Add(parcel.Bytes);
-        if (joining.Length < joining.Total)
+        try
+        {
+            HeldBytes += parcel.Bytes.Length;
+            return joining.Add((int)parcel.Bytes.Length);
+        }
+        catch (OutOfMemoryException)
+        {
+            Drop(parcel.Stream);
+            throw;
+        }
+    }
+
+    /// <summary>The chunk's bytes are in its space.</summary>
+    /// <returns>The whole message when this chunk completes one, else null.</returns>
+    public ReadOnlyMemory<byte>? Filled(LinkPiece.Parcel parcel)
+    {
+        if (!_joining.TryGetValue(parcel.Stream, out var joining) || joining.Length < joining.Total)
             return null;
         _joining.Remove(parcel.Stream);
         HeldBytes -= joining.Length;
@@ -67,8 +90,8 @@ public sealed class IncomingLink
     {
         private const int ParcelsAtOnce = 2;
 
-        private readonly Queue<ReadOnlySequence<byte>> _parcels = new();
-        private byte[]? _whole;
+        private readonly Queue<byte[]> _parcels = new();
+        private Memory<byte> _whole;
         private int _joined;
 
         public int Total { get; } = total;
@@ -86,21 +109,29 @@ public sealed class IncomingLink
             }
         }
 
-        public void Add(ReadOnlySequence<byte> parcel)
+        /// <returns>The space for so many more bytes.</returns>
+        public Memory<byte> Add(int bytes)
         {
-            _parcels.Enqueue(parcel);
-            Length += (int)parcel.Length;
-            if (Length >= Total / 2)
-                Join(ParcelsAtOnce);
+            Length += bytes;
+            if (Length < Total / 2 && Total > ReusedBuffer.BytesMax)
+            {
+                var early = GC.AllocateUninitializedArray<byte>(bytes);
+                _parcels.Enqueue(early);
+                return early;
+            }
+
+            if (_whole.IsEmpty)
+                _whole = ReusedBuffer.Take(Total);
+            Join(ParcelsAtOnce);
+            return _whole[(Length - bytes)..Length];
         }
 
         private void Join(int parcels)
         {
-            _whole ??= GC.AllocateUninitializedArray<byte>(Total);
             for (; parcels > 0 && _parcels.TryDequeue(out var parcel); parcels--)
             {
-                parcel.CopyTo(_whole.AsSpan(_joined));
-                _joined += (int)parcel.Length;
+                parcel.CopyTo(_whole[_joined..]);
+                _joined += parcel.Length;
             }
         }
     }

@@ -27,6 +27,8 @@ internal sealed record Link(IActorRef Agent, OutgoingLink Outgoing, LateMessages
     /// <summary>On connections that are over.</summary>
     private long SentBefore { get; set; }
 
+    private int DelayedBytes { get; set; }
+
     private LinkSender? Control { get; set; }
 
     private LinkSender? Bulk { get; set; }
@@ -39,6 +41,20 @@ internal sealed record Link(IActorRef Agent, OutgoingLink Outgoing, LateMessages
             SentBefore += this[kind]?.BytesSent ?? 0;
             (Control, Bulk) = kind == LinkKind.Bulk ? (Control, value) : (value, Bulk);
         }
+    }
+
+    /// <summary>
+    /// Each acknowledgement would wake the sender, so those of a message that fits the window leave together. At most half a window
+    /// waits, because the chunks of several messages may fill it before any is complete.
+    /// </summary>
+    public bool DelaysAcknowledgement(LinkArrival arrival)
+    {
+        if (arrival.Piece is not LinkPiece.Parcel parcel)
+            return false;
+        DelayedBytes += LinkCodec.ParcelMaxBytes;
+        var delays = arrival.Message is null && parcel.Total <= OutgoingLink.WindowMaxBytes && DelayedBytes <= OutgoingLink.WindowMaxBytes / 2;
+        DelayedBytes = delays ? DelayedBytes : 0;
+        return delays;
     }
 
     public void Close()

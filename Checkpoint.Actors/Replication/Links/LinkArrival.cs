@@ -12,7 +12,7 @@ public sealed record LinkArrival(HostId From, LinkPiece Piece, HostMessage? Mess
     public bool IsUrgent => GoesFirst(Message);
 
     /// <summary>Of the frame.</summary>
-    public int Bytes { get; private init; }
+    public int Bytes { get; internal init; }
 
     /// <summary>Heartbeats, and what is said about views: no call is worth that a host is missed. The machines bear any order of messages.</summary>
     public static bool GoesFirst(HostMessage? message) =>
@@ -24,19 +24,28 @@ public sealed record LinkArrival(HostId From, LinkPiece Piece, HostMessage? Mess
     internal static LinkArrival Of(HostId from, byte[] frame, IncomingLink incoming)
     {
         var piece = LinkCodec.Decode(frame);
+        return Of(from, piece, frame.Length, incoming, static (piece, incoming) => piece switch
+        {
+            LinkPiece.Whole whole => whole.Message,
+            LinkPiece.Parcel parcel => incoming.Accept(parcel),
+            _ => null,
+        });
+    }
+
+    /// <summary>Of a chunk that has been read into its space.</summary>
+    internal static LinkArrival OfFilled(HostId from, LinkPiece.Parcel parcel, int frameBytes, IncomingLink incoming) =>
+        Of(from, parcel, frameBytes, incoming, static (piece, incoming) => incoming.Filled((LinkPiece.Parcel)piece));
+
+    private static LinkArrival Of(
+        HostId from, LinkPiece piece, int frameBytes, IncomingLink incoming, Func<LinkPiece, IncomingLink, ReadOnlyMemory<byte>?> messageOf)
+    {
         try
         {
-            var bytes = piece switch
-            {
-                LinkPiece.Whole whole => whole.Message,
-                LinkPiece.Parcel parcel => incoming.Accept(parcel),
-                _ => null,
-            };
-            return new(from, piece, bytes is { } message ? HostMessageCodec.Decode(message) : null) { Bytes = frame.Length };
+            return new(from, piece, messageOf(piece, incoming) is { } message ? HostMessageCodec.Decode(message) : null) { Bytes = frameBytes };
         }
         catch (Exception e)
         {
-            return new(from, piece, Failure: e) { Bytes = frame.Length }; // Bytes that our decoder is not proof against, or no memory: the machines ask again.
+            return new(from, piece, Failure: e) { Bytes = frameBytes }; // Bytes that our decoder is not proof against, or no memory: the machines ask again.
         }
     }
 }

@@ -65,13 +65,15 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
     public bool Send(Guid lane, ReadOnlySequence<byte> message, long now, List<LinkPiece> pieces)
     {
         var waits = _lanes.GetValueOrDefault(lane);
-        if (message.Length <= LinkCodec.WholeMaxBytes && (lane == Guid.Empty || (waits is null && !Travels(lane))))
+        var isHeld = TryHold(message);
+        if (isHeld && message.Length <= LinkCodec.WholeMaxBytes && (lane == Guid.Empty || (waits is null && !Travels(lane))))
         {
             pieces.Add(new LinkPiece.Whole(Joined(message)));
+            Release(message);
             return true;
         }
 
-        if (message.Length > LinkCodec.MessageMaxBytes || QueuedBytes + message.Length > queueMaxBytes)
+        if (!isHeld || message.Length > LinkCodec.MessageMaxBytes || QueuedBytes + message.Length > queueMaxBytes)
         {
             Lost++;
             return false;
@@ -96,6 +98,8 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
         {
             _travelling.Dequeue();
             _travellingBytes -= oldest.Bytes;
+            if (oldest.Completes is { } message)
+                Release(message.Bytes);
             _progressAt = now;
             _earlierStall = 0;
         }
@@ -228,6 +232,21 @@ public sealed class OutgoingLink(long acknowledgeTimeout, int windowMaxBytes = O
         (lane.Cut, lane.Rest) = (0, default);
         lane.Messages.RemoveFirst();
         return true;
+    }
+
+    /// <returns>False if the step that has sent an update has also taken it out of the log. Nobody waits for such a message.</returns>
+    private static bool TryHold(in ReadOnlySequence<byte> message)
+    {
+        foreach (var part in message)
+            if (ReusedBuffer.Of(part)?.TryHold() == false)
+                return false;
+        return true;
+    }
+
+    private static void Release(in ReadOnlySequence<byte> message)
+    {
+        foreach (var part in message)
+            ReusedBuffer.Of(part)?.Release();
     }
 
     /// <summary>A copy only where it lies in several places.</summary>

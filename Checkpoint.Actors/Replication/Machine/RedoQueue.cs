@@ -103,6 +103,7 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
     private void Append(Replica replica, Progress progress)
     {
         var updates = replica.Log.Slice(progress.Queued + 1, long.MaxValue);
+        UpdateBuffers.Keep(updates);
         progress.Queued = replica.Log.End;
         _inFlight.Enqueue((progress, progress.Queued, context.Now));
         context.Out(new MachineOutput.AppendRedo(files.BeginAppend(replica.Id, updates)));

@@ -36,6 +36,7 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
                 Take(replica, from, entry);
         }
 
+        UpdateBuffers.OnAppended(append.Entries);
         if (replica.Fill is { } fill)
             fill.Mark = Math.Max(fill.Mark, append.Mark);
         replicas.Advance(replica, append.Mark);

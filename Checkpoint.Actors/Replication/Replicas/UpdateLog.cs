@@ -51,6 +51,7 @@ internal sealed class UpdateLog
             Grow();
         End = entry.Sequence;
         Bytes += entry.Bytes;
+        UpdateBuffers.Of(entry)?.TryHold();
         _ring[(int)(End & (_ring.Length - 1))] = entry;
     }
 
@@ -61,6 +62,7 @@ internal sealed class UpdateLog
         {
             ref var slot = ref _ring[(int)(First & (_ring.Length - 1))];
             Bytes -= slot.Bytes;
+            UpdateBuffers.Of(slot)?.Release();
             slot = null!;
             First++;
         }

@@ -85,6 +85,9 @@ internal sealed class ChangeRequest(
 
     protected override void Tell(ContentResult result, bool wasMoved)
     {
+        // After any other answer a session may ask again with the same bytes.
+        if (result.Status == AisStatus.Ok)
+            UpdateBuffers.Of(command.Op)?.EndFirstHold();
         if (!IsRemote)
         {
             Context.Reply(Caller!, new ReplicaAgentProtocol.ChangeAnswer(command.Number, result) { Sequence = Seen?.Sequence ?? OrderedAs });

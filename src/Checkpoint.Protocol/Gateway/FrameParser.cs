@@ -5,13 +5,14 @@ namespace Checkpoint.Protocol;
 /// none. Small frames that came together cost one read, and stand whole in the buffer before they are looked at; a large one is read straight
 /// into its own memory. Not thread-safe.
 /// </summary>
-public sealed class FrameParser
+/// <param name="reusesMemory">Large payloads lie in a <see cref="ReusedBuffer"/>, whose first holder is the taker.</param>
+public sealed class FrameParser(bool reusesMemory = false)
 {
     private readonly byte[] _buffer = new byte[32 * 1024];
     private int _start;
     private int _end;
     private FrameType _type;
-    private byte[]? _payload;
+    private Memory<byte>? _payload;
     private int _payloadFilled;
 
     /// <summary>Where the next bytes belong; never empty after <see cref="TryTake"/> has answered false.</summary>
@@ -19,8 +20,8 @@ public sealed class FrameParser
     {
         get
         {
-            if (_payload is not null && _start == _end)
-                return _payload.AsMemory(_payloadFilled);
+            if (_payload is { } payload && _start == _end)
+                return payload[_payloadFilled..];
             Compact();
             return _buffer.AsMemory(_end);
         }
@@ -57,15 +58,16 @@ public sealed class FrameParser
         if (_payload is null && !BeginFrame())
             return false;
 
-        var missing = Math.Min(_payload!.Length - _payloadFilled, _end - _start);
-        _buffer.AsSpan(_start, missing).CopyTo(_payload.AsSpan(_payloadFilled));
+        var space = _payload!.Value;
+        var missing = Math.Min(space.Length - _payloadFilled, _end - _start);
+        _buffer.AsSpan(_start, missing).CopyTo(space.Span[_payloadFilled..]);
         _start += missing;
         _payloadFilled += missing;
-        if (_payloadFilled < _payload.Length)
+        if (_payloadFilled < space.Length)
             return false;
 
         type = _type;
-        payload = _payload;
+        payload = space;
         _payload = null;
         return true;
     }
@@ -112,7 +114,7 @@ public sealed class FrameParser
         if (frame <= _buffer.Length && _end - _start < frame)
             return false; // The rest will be there: TryPeek can show it then.
         _start += GatewayFrame.HeaderBytes;
-        _payload = GC.AllocateUninitializedArray<byte>(length);
+        _payload = reusesMemory ? ReusedBuffer.Take(length) : GC.AllocateUninitializedArray<byte>(length);
         _payloadFilled = 0;
         return true;
     }

@@ -7,10 +7,11 @@ public readonly record struct FrameArrival(SessionProtocol.IMessage? Message, ul
 /// <summary>Reads messages from a stream, by blocking or by awaiting; pieces are put together here. One reader at a time.</summary>
 /// <param name="parcelBytesMax">Bytes of unfinished large messages at a time.</param>
 /// <param name="room">Where the bytes of large messages are reserved; null: nowhere.</param>
-public sealed class FrameReader(Stream stream, long parcelBytesMax, IByteRoom? room = null)
+/// <param name="reusesMemory">Large messages lie in a <see cref="ReusedBuffer"/>.</param>
+public sealed class FrameReader(Stream stream, long parcelBytesMax, IByteRoom? room = null, bool reusesMemory = false)
 {
-    private readonly FrameParser _parser = new();
-    private readonly ParcelAssembler _assembler = new(parcelBytesMax, room: room);
+    private readonly FrameParser _parser = new(reusesMemory);
+    private readonly ParcelAssembler _assembler = new(parcelBytesMax, room: room) { ReusesMemory = reusesMemory };
     private long _bytesRead;
 
     /// <summary>A large message has begun to arrive, and waits for the peer to send the rest.</summary>

@@ -11,6 +11,9 @@ public static class LinkCodec
     /// <summary>What one piece carries at the most.</summary>
     public const int ParcelMaxBytes = 128 * 1024;
 
+    /// <summary>What stands before the bytes of a chunk.</summary>
+    public const int ParcelHeadBytes = 25;
+
     /// <summary>No frame is bigger: a parcel and what stands before it.</summary>
     public const int FrameMaxBytes = ParcelMaxBytes + 64;
 

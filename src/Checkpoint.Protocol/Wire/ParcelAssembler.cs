@@ -25,6 +25,9 @@ public sealed class ParcelAssembler(long bytesMax, int parcelsMax = 64, IByteRoo
 
     public long BytesMax => bytesMax;
 
+    /// <summary>The whole of a message lies in a <see cref="ReusedBuffer"/>, and those of its pieces are returned.</summary>
+    public bool ReusesMemory { get; init; }
+
     /// <summary>A parcel waits for its next piece.</summary>
     public bool HasUnfinished => _unfinished.Count > 0;
 
@@ -102,12 +105,12 @@ public sealed class ParcelAssembler(long bytesMax, int parcelsMax = 64, IByteRoo
     }
 
     /// <returns>Null when this process has no memory for the whole: then its sender is told so.</returns>
-    private byte[]? TryJoin(ulong id, Unfinished parcel)
+    private Memory<byte>? TryJoin(ulong id, Unfinished parcel)
     {
-        byte[] message;
+        Memory<byte> message;
         try
         {
-            message = GC.AllocateUninitializedArray<byte>((int)parcel.Bytes);
+            message = ReusesMemory ? ReusedBuffer.Take((int)parcel.Bytes) : GC.AllocateUninitializedArray<byte>((int)parcel.Bytes);
         }
         catch (OutOfMemoryException)
         {
@@ -117,8 +120,9 @@ public sealed class ParcelAssembler(long bytesMax, int parcelsMax = 64, IByteRoo
         var at = 0;
         for (var i = 0; i < parcel.Pieces.Count; i++)
         {
-            parcel.Pieces[i].Span.CopyTo(message.AsSpan(at));
+            parcel.Pieces[i].Span.CopyTo(message.Span[at..]);
             at += parcel.Pieces[i].Length;
+            ReusedBuffer.Of(parcel.Pieces[i])?.EndFirstHold();
             parcel.Pieces[i] = default; // Free before the next one is copied: a collection in between need not find both.
         }
 

@@ -18,6 +18,7 @@ public sealed class LinkSocket : IDisposable
     private readonly Socket _socket;
     private readonly ThreadStream _raw;
     private readonly Stream _stream;
+    private readonly int _frameMaxBytes;
     private readonly FrameCutter _cutter;
     private readonly Queue<byte[]> _arrived = new();
     private readonly Lock _writing = new();
@@ -29,6 +30,7 @@ public sealed class LinkSocket : IDisposable
     internal LinkSocket(Socket socket, ThreadStream raw, Stream stream, int frameMaxBytes)
     {
         (_socket, _raw, _stream) = (socket, raw, stream);
+        _frameMaxBytes = frameMaxBytes;
         _cutter = new FrameCutter(frameMaxBytes, _arrived.Enqueue);
     }
 
@@ -49,6 +51,34 @@ public sealed class LinkSocket : IDisposable
                 return null;
 
         return frame;
+    }
+
+    /// <summary>
+    /// Waits for the beginning of a frame that is longer than <paramref name="head"/>. The caller then takes the rest with
+    /// <see cref="ReadRest"/>. Nothing may have come that an earlier <see cref="ReadFrame"/> has not returned.
+    /// </summary>
+    /// <returns>The length of the frame; null when the other side has closed the connection.</returns>
+    /// <exception cref="Exception">Of <see cref="Ends"/>: the connection is over.</exception>
+    public int? ReadHead(Span<byte> head)
+    {
+        Span<byte> bytes = stackalloc byte[FrameCutter.HeaderBytes + head.Length];
+        var count = _stream.Read(bytes);
+        if (count == 0)
+            return null;
+        ReadRest(bytes[count..]);
+        bytes[FrameCutter.HeaderBytes..].CopyTo(head);
+        var length = BinaryPrimitives.ReadInt32LittleEndian(bytes);
+        return length > head.Length && length <= _frameMaxBytes
+            ? length
+            : throw new FrameException($"a frame of {length} bytes was announced; the limits are {head.Length + 1} and {_frameMaxBytes}");
+    }
+
+    /// <summary>Waits until it has filled <paramref name="rest"/>.</summary>
+    /// <exception cref="Exception">Of <see cref="Ends"/>: the connection is over.</exception>
+    public void ReadRest(Span<byte> rest)
+    {
+        if (_stream.ReadAtLeast(rest, rest.Length, throwOnEndOfStream: false) < rest.Length)
+            throw new FrameException("the connection ended within a frame");
     }
 
     /// <summary>The next frame that has come whole.</summary>
@@ -93,8 +123,22 @@ public sealed class LinkSocket : IDisposable
             Gather(length);
             Gather(head);
             foreach (var part in body)
-                Gather(part.Span);
+                Gather(part);
         }
+    }
+
+    /// <summary>A large part leaves in one call with what stands before it, so that the other host does not wake up for a head alone.</summary>
+    private void Gather(ReadOnlyMemory<byte> part)
+    {
+        if (part.Length <= GatheredMaxBytes || _backlog is null || _stream != _raw || !MemoryMarshal.TryGetArray(part, out var array))
+        {
+            Gather(part.Span);
+            return;
+        }
+
+        var before = new ArraySegment<byte>(_frames, 0, _gathered);
+        _gathered = 0;
+        _backlog.Write(before, array);
     }
 
     private void Gather(ReadOnlySpan<byte> bytes)

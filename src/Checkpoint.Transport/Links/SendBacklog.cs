@@ -35,6 +35,20 @@ internal sealed class SendBacklog(Socket socket, long bytesMax)
         }
     }
 
+    /// <summary>Both in one call of the kernel, unless that leaves a rest.</summary>
+    /// <inheritdoc cref="Write(ReadOnlySpan{byte})"/>
+    public void Write(ArraySegment<byte> first, ArraySegment<byte> second)
+    {
+        lock (_gate)
+        {
+            // An error sends nothing, and comes again for the rest.
+            var sent = _waiting.Count == 0 ? socket.Send([first, second], SocketFlags.None, out _) : 0;
+            var sentOfFirst = Math.Min(sent, first.Count);
+            Write(first.AsSpan(sentOfFirst));
+            Write(second.AsSpan(sent - sentOfFirst));
+        }
+    }
+
     /// <summary>Sends what waits until the backlog is closed.</summary>
     /// <exception cref="SocketException">The connection has ended.</exception>
     public void Run()

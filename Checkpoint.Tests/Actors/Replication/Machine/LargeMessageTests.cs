@@ -50,7 +50,9 @@ public sealed class LargeMessageTests
             var before = GC.GetAllocatedBytesForCurrentThread();
             joined = link.Accept(parcel);
             taken += GC.GetAllocatedBytesForCurrentThread() - before;
-            Assert.InRange(taken, 0, (2 * (offset + LinkCodec.ParcelMaxBytes)) + StepMax);
+
+            // The chunks of the first half have arrays of their own, beside that of the whole.
+            Assert.InRange(taken, 0, (3 * (offset + LinkCodec.ParcelMaxBytes)) + StepMax);
             if (joined is not null)
                 Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, StepMax);
         }
