@@ -5,6 +5,7 @@ using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 using static Checkpoint.Actors.Replication.ReplicaAgentProtocol;
+using Checkpoint.Transport.Threads;
 
 namespace Checkpoint.Actors.Views;
 
@@ -69,6 +70,8 @@ public sealed class ViewDowning(ActorSystem system, Cluster cluster) : IDowningP
             Context.System.EventStream.Subscribe(Self, typeof(ViewServing));
             Context.System.EventStream.Subscribe(Self, typeof(LeftOut));
             Timers.StartPeriodicTimer("look", Look.Instance, LookInterval);
+            if (Context.System.Scheduler is CoalescingScheduler scheduler)
+                Context.ActorOf(Props.Create(() => new GossipPace(scheduler)), "gossip-pace");
         }
 
         private void OnServing(ViewServing serving)

@@ -85,6 +85,26 @@ public sealed class CoalescingSchedulerTests : IDisposable
         Assert.False(receiver.IsAlive);
     }
 
+    [Fact(DisplayName = "Messages for an actor that is slowed down wait while others go on, and come at once when that ends")]
+    public void Slowed_down()
+    {
+        using var told = new BlockingCollection<string>();
+        var slow = new Receiver("slow", told);
+        var interval = TimeSpan.FromMilliseconds(20);
+        _scheduler.SlowDown(slow.Path, TimeSpan.FromHours(1));
+        ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(TimeSpan.Zero, interval, slow, "tick", ActorRefs.NoSender);
+        Assert.Equal("slow", Take(told));
+        using var others = new Cancelable(Actions);
+        ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(interval, interval, new Receiver("other", told), "tick", ActorRefs.NoSender, others);
+        Assert.Equal(["other", "other", "other"], [Take(told), Take(told), Take(told)]);
+        others.Cancel();
+
+        _scheduler.SlowDown(slow.Path, TimeSpan.Zero);
+
+        Assert.Equal(["slow", "slow"], Enumerable.Repeat(told, int.MaxValue).Select(Take).SkipWhile(name => name == "other").Take(2));
+        _scheduler.Dispose();
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private WeakReference ScheduleForNewObject(ICancelable cancelable)
     {
@@ -94,4 +114,13 @@ public sealed class CoalescingSchedulerTests : IDisposable
     }
 
     private static T Take<T>(BlockingCollection<T> from) => from.TryTake(out var item, Patience) ? item : throw new TimeoutException($"nothing ran within {Patience}");
+
+    private sealed class Receiver(string name, BlockingCollection<string> told) : MinimalActorRef
+    {
+        public override ActorPath Path { get; } = new RootActorPath(new Address("akka", "test")) / name;
+
+        public override IActorRefProvider Provider => throw new NotSupportedException();
+
+        protected override void TellInternal(object message, IActorRef sender) => told.Add(name);
+    }
 }

@@ -19,6 +19,7 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     private readonly object _gate = new();
     private readonly long _startedAt = Stopwatch.GetTimestamp();
     private readonly PriorityQueue<Entry, (TimeSpan DueAt, long Order)> _entries = new();
+    private (ActorPath? Receiver, TimeSpan IntervalMin) _slowed;
     private long _order;
     private bool _isOver;
 
@@ -35,6 +36,23 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     /// <inheritdoc/>
     protected override DateTimeOffset TimeNow => TimeProvider.System.GetUtcNow();
+
+    /// <summary>Messages that repeat for this actor come at most once in that time. Zero ends this, and they come at once.</summary>
+    public void SlowDown(ActorPath receiver, TimeSpan intervalMin)
+    {
+        lock (_gate)
+        {
+            _slowed = (receiver, intervalMin);
+            if (intervalMin > TimeSpan.Zero)
+                return;
+            foreach (var entry in _entries.UnorderedItems.Select(item => item.Element).Where(IsSlowed).ToList())
+            {
+                _entries.Remove(entry, out _, out _);
+                entry.DueAt = MonotonicClock;
+                Enqueue(entry);
+            }
+        }
+    }
 
     /// <summary>What was still to come runs now, once, as with Akka's own: somebody may wait for it.</summary>
     public void Dispose()
@@ -59,7 +77,7 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     /// <inheritdoc/>
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Add(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+        Add(initialDelay, interval, () => receiver.Tell(message, sender), cancelable, (receiver as IActorRef)?.Path);
 
     /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) => Add(delay, null, action, cancelable);
@@ -75,10 +93,10 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         Add(initialDelay, interval, action.Run, cancelable);
 
-    private void Add(TimeSpan delay, TimeSpan? interval, Action action, ICancelable? cancelable)
+    private void Add(TimeSpan delay, TimeSpan? interval, Action action, ICancelable? cancelable, ActorPath? receiver = null)
     {
         var grid = interval is null ? GridOnce : interval < GridMax ? interval.Value : GridMax;
-        var entry = new Entry(action, interval, grid, cancelable);
+        var entry = new Entry(action, interval, grid, cancelable) { Receiver = receiver };
         lock (_gate)
         {
             if (_isOver)
@@ -87,6 +105,8 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
             Enqueue(entry);
         }
     }
+
+    private bool IsSlowed(Entry entry) => entry.Receiver?.Equals(_slowed.Receiver) == true;
 
     private void Enqueue(Entry entry)
     {
@@ -109,7 +129,7 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
             {
                 if (_isOver)
                     return;
-                var next = entry.DueAt + interval;
+                var next = entry.DueAt + (IsSlowed(entry) && _slowed.IntervalMin > interval ? _slowed.IntervalMin : interval);
                 entry.DueAt = next < MonotonicClock ? MonotonicClock : next; // What was missed is not made up for.
                 Enqueue(entry);
             }
@@ -171,6 +191,9 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         public TimeSpan? Interval { get; }
 
         public TimeSpan Grid { get; }
+
+        /// <summary>Of a message that repeats.</summary>
+        public ActorPath? Receiver { get; init; }
 
         public TimeSpan DueAt { get; set; }
 
