@@ -206,7 +206,7 @@ internal sealed partial class EntityMachine
         if (close.Opener.Flags.HasFlag(CheckpointProtocol.Opener.Replaced) && State.OpenedBy(key) is { } kept)
             CountReplacement(kept.Id, close.Opener);
         yield return Record([.. NeedlessCreation(close.Incarnation, close.Opener)], AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
-        foreach (var wait in Depart(CheckpointRules.Leaves(close), _now, close.Origin))
+        foreach (var wait in Depart(key, _now, close.Origin))
             yield return wait;
         Done();
     }

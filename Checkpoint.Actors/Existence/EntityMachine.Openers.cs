@@ -269,7 +269,7 @@ internal sealed partial class EntityMachine
     {
         foreach (var (key, _) in _inFlight.Where(open => !_view.Hosts.Contains(open.Value)).ToList())
             _inFlight.Remove(key);
-        foreach (var host in State.Lives.Values.SelectMany(life => life.Openers.Values).Select(opener => opener.Host).ToHashSet())
+        foreach (var host in State.Lives.Values.SelectMany(life => life.Openers.Samples).Select(opener => opener.Host).ToHashSet())
             if (!_view.Hosts.Contains(host))
                 Lost(host);
     }
@@ -287,11 +287,21 @@ internal sealed partial class EntityMachine
     }
 
     /// <summary>Those openers leave; for the last ones the journal knows it first.</summary>
-    private IEnumerable<Wait?> Depart(Func<CheckpointProtocol.Opener, bool> leaves, long time, RequestOrigin? by = null)
+    private IEnumerable<Wait?> Depart(Func<CheckpointProtocol.Opener, bool> leaves, long time)
     {
-        yield return Record(Spared(State.DecideLeave(leaves, time, by).Events), AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
+        yield return RecordDeparture(leaves, time, by: null);
         State = State.Leave(leaves, time);
     }
+
+    /// <summary>One opener leaves, without a look at all the others.</summary>
+    private IEnumerable<Wait?> Depart(OpenerKey key, long time, RequestOrigin? by = null)
+    {
+        yield return RecordDeparture(opener => OpenerKey.Of(opener) == key, time, by);
+        State = State.Leave(key, time);
+    }
+
+    private Wait? RecordDeparture(Func<CheckpointProtocol.Opener, bool> leaves, long time, RequestOrigin? by) =>
+        Record(Spared(State.DecideLeave(leaves, time, by).Events), AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
 
     private void CallRoll() => CallRoll(_view.Hosts);
 

@@ -10,7 +10,7 @@ internal sealed partial class EntityMachine
 
     /// <summary>The state without the lost opener whose place a re-attaching client takes.</summary>
     private CheckpointState Vacated(CheckpointProtocol.Open open) =>
-        PlaceOf(open) is { } place ? State.Leave(opener => opener == place, _lostAt[place.Host]) : State;
+        PlaceOf(open) is { } place ? State.Leave(OpenerKey.Of(place), _lostAt[place.Host]) : State;
 
     private CheckpointProtocol.Opener? PlaceOf(CheckpointProtocol.Open open) =>
         _lostAt.Count == 0 ? null : State.PlaceOf(open, CountedHosts().ToDictionary());
@@ -33,7 +33,7 @@ internal sealed partial class EntityMachine
 
     /// <summary>A stopping host sends its programs away before it leaves the view, so they reattach before a place is free.</summary>
     private CheckpointProtocol.Opener? MovedOpener() => State.Lives.Values
-        .SelectMany(life => life.Openers.Values.Where(one => _lostAt.ContainsKey(one.Host) && _surplus.CountOf(life.Id, one, _now) > 0))
+        .SelectMany(life => life.Openers.Samples.Where(one => _lostAt.ContainsKey(one.Host) && _surplus.CountOf(life.Id, one, _now) > 0))
         .FirstOrDefault();
 
     private IEnumerable<Wait?> CloseMoved(CheckpointProtocol.Opener moved)
@@ -41,7 +41,7 @@ internal sealed partial class EntityMachine
         var incarnation = State.OpenedBy(OpenerKey.Of(moved))!.Id;
         _surplus.Take(incarnation, moved, _now);
         TakePlace(incarnation, moved);
-        return Depart(opener => opener == moved, _lostAt[moved.Host]);
+        return Depart(OpenerKey.Of(moved), _lostAt[moved.Host]);
     }
 
     /// <summary>Several hosts may each close a handle for one reattachment. The programs of the others are still on their way.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Protocol;
 
@@ -23,8 +22,7 @@ public sealed record CheckpointLife(
     HostId? Active)
 {
     /// <summary>Derived from sessions, never journaled. By session and handle, which name one open.</summary>
-    public ImmutableDictionary<OpenerKey, CheckpointProtocol.Opener> Openers { get; init; } =
-        ImmutableDictionary<OpenerKey, CheckpointProtocol.Opener>.Empty;
+    public OpenerSet Openers { get; init; } = OpenerSet.Empty;
 
     /// <summary>The open that created it: a copy of it joins, whatever the name is by then.</summary>
     public RequestId? CreatedBy { get; init; }
@@ -39,12 +37,12 @@ public sealed record CheckpointLife(
         : Saturating.Add(closed, RetentionDuration);
 
     /// <summary>It was imported, and no program has opened it since.</summary>
-    public bool AwaitsFirstProgram => ClosedAt == AisTime.End && !Unlinked && Openers.Values.All(opener => opener.IsVisitor);
+    public bool AwaitsFirstProgram => ClosedAt == AisTime.End && !Unlinked && Openers.Samples.All(opener => opener.IsVisitor);
 
-    public bool HasOpenerOn(HostId host) => Openers.Values.Any(opener => opener.Host == host);
+    public bool HasOpenerOn(HostId host) => Openers.Samples.Any(opener => opener.Host == host);
 
     public bool HasRemoteOpenerOn(HostId host) =>
-        Openers.Values.Any(opener => opener.Host == host && opener.Flags.HasFlag(CheckpointProtocol.Opener.Remote));
+        Openers.Samples.Any(opener => opener.Host == host && opener.Flags.HasFlag(CheckpointProtocol.Opener.Remote));
 
     public CheckpointEvents.KeptIncarnation Keep() =>
         new(Id, Attributes, CreationTime, RetentionDuration, ClosedAt, Unlinked, Active, CreatedBy);

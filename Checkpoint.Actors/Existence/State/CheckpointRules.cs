@@ -179,7 +179,7 @@ public static class CheckpointRules
         state.OpenersFull(opener) ?? new Join(
             life,
             StopRetention: life.ClosedAt is not null && !(life.AwaitsFirstProgram && opener.IsVisitor),
-            AddReplica: life.Attributes.Flags.IsCollocated() && life.Openers.Values.All(other => other.ReplicaHost != opener.ReplicaHost));
+            AddReplica: life.Attributes.Flags.IsCollocated() && life.Openers.Samples.All(other => other.ReplicaHost != opener.ReplicaHost));
 
     private static CheckpointDecision? OpenersFull(this CheckpointState state, CheckpointProtocol.Opener opener) =>
         state.OpenerCount >= OpenersMax && !state.Lives.Values.Any(life => life.Openers.ContainsKey(OpenerKey.Of(opener)))
@@ -194,13 +194,13 @@ public static class CheckpointRules
 
     private static bool EndsImport(CheckpointLife life, Func<CheckpointProtocol.Opener, bool> leaves) =>
         !life.Unlinked
-        && life.Openers.Values.Any(opener => opener.IsImporter)
+        && life.Openers.Samples.Any(opener => opener.IsImporter)
         && life.Openers.Values.All(opener => opener.IsVisitor || (opener.IsImporter && leaves(opener)));
 
     /// <summary>The duration itself stays what was asked for: who opens the checkpoint meanwhile reads it back.</summary>
     private static bool IsBelowTick(CheckpointLife life) =>
         life.RetentionDuration < CheckpointProtocol.Opener.RetentionTick
-        && life.Openers.Values.Any(opener => opener.Flags.HasFlag(CheckpointProtocol.Opener.SmallRetentionIsZero));
+        && life.Openers.Samples.Any(opener => opener.Flags.HasFlag(CheckpointProtocol.Opener.SmallRetentionIsZero));
 
     private static Refuse Gone(CheckpointName name, IncarnationId incarnation) =>
         new(AisStatus.NotExist, $"incarnation {incarnation} of {name} is gone");

@@ -61,7 +61,7 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
         Kept kept => new CheckpointState(
             kept.Name, kept.Term, kept.Incarnations.ToImmutableDictionary(life => life.Incarnation, life => CheckpointLife.Of(life) with
             {
-                Openers = Lives.GetValueOrDefault(life.Incarnation)?.Openers ?? ImmutableDictionary<OpenerKey, CheckpointProtocol.Opener>.Empty,
+                Openers = Lives.GetValueOrDefault(life.Incarnation)?.Openers ?? OpenerSet.Empty,
                 LastLeft = Lives.GetValueOrDefault(life.Incarnation)?.LastLeft ?? 0,
             }))
         {
@@ -91,23 +91,23 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
     /// <summary>Counts the opener; a second time changes nothing. Nothing happens when the incarnation is gone.</summary>
     public CheckpointState Join(IncarnationId incarnation, CheckpointProtocol.Opener opener) =>
         Lives.ContainsKey(incarnation)
-            ? Change(incarnation, life => life with { Openers = life.Openers.SetItem(OpenerKey.Of(opener), opener) })
+            ? Change(incarnation, life => life with { Openers = life.Openers.With(opener) })
             : this;
 
     /// <summary>Takes the openers out of every incarnation.</summary>
     /// <param name="time">When they left.</param>
-    public CheckpointState Leave(Func<CheckpointProtocol.Opener, bool> leaves, long time)
-    {
-        var state = this;
-        foreach (var life in Lives.Values)
-        {
-            var left = life.Openers.Where(entry => leaves(entry.Value)).Select(entry => entry.Key).ToList();
-            if (left.Count > 0)
-                state = state.With(life with { Openers = life.Openers.RemoveRange(left), LastLeft = Math.Max(life.LastLeft, time) });
-        }
+    public CheckpointState Leave(Func<CheckpointProtocol.Opener, bool> leaves, long time) => Lives.Values
+        .SelectMany(life => life.Openers.Values.Where(leaves))
+        .Aggregate(this, (state, opener) => state.Leave(OpenerKey.Of(opener), time));
 
-        return state;
-    }
+    /// <inheritdoc cref="Leave(Func{CheckpointProtocol.Opener, bool}, long)"/>
+    public CheckpointState Leave(OpenerKey opener, long time) => Lives.Values
+        .Where(life => life.Openers.ContainsKey(opener))
+        .Aggregate(this, (state, life) => state.With(life with
+        {
+            Openers = life.Openers.Without(opener),
+            LastLeft = Math.Max(life.LastLeft, time),
+        }));
 
     /// <summary>
     /// A client that re-attaches is counted already, as an opener of its lost host that waits for it. Which of several such openers it was
@@ -116,7 +116,7 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
     /// <returns>Null when none waits.</returns>
     public CheckpointProtocol.Opener? PlaceOf(CheckpointProtocol.Open open, IReadOnlyDictionary<HostId, long> lostAt) =>
         open.Reattach is { } incarnation && Lives.TryGetValue(incarnation, out var life)
-            ? life.Openers.Values
+            ? life.Openers.Samples
                 .Where(waiting => lostAt.ContainsKey(waiting.Host) && (waiting.Flags & ~OpenFlags.Create) == (open.Opener.Flags & ~OpenFlags.Create))
                 .MinBy(waiting => (lostAt[waiting.Host], waiting.Handle))
             : null;

@@ -16,7 +16,7 @@ internal sealed class NameFollowers
     public long PausedUntil { get; private set; } = long.MinValue;
 
     /// <summary>Programs that wait for a failed import are no openers yet, and what it has replaced is about to be put back.</summary>
-    public static bool AreAffected(CheckpointLife life) => life.Openers.Values.Any(opener => opener.FollowsName || opener.IsImporting);
+    public static bool AreAffected(CheckpointLife life) => life.Openers.Samples.Any(opener => opener.FollowsName || opener.IsImporting);
 
     public void Pause(long until) => PausedUntil = until;
 
@@ -25,7 +25,7 @@ internal sealed class NameFollowers
     {
         if (open.Reattach is not null)
             return null;
-        var openers = state.Linked?.Openers.Values ?? [];
+        var openers = state.Linked?.Openers.Samples ?? [];
         if (open is { Opener.IsImporting: true, Create: null } && !openers.All(opener => opener.FollowsName))
             return new(AisStatus.Busy, $"a program that would keep the old content has {open.Name} open");
         if (!open.Opener.FollowsName)

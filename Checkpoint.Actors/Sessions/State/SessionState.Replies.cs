@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Content;
 using Checkpoint.Actors.Replication;
@@ -120,7 +121,7 @@ public sealed partial class SessionState
     }
 
     private IEnumerable<OpenHandle> Trackers(IncarnationId incarnation) =>
-        _handles.Values.Where(handle => handle.IsTracking && handle.Incarnation == incarnation);
+        _handlesOf.TryGetValue(incarnation, out var handles) ? handles.Where(handle => handle.IsTracking) : [];
 
     private void Again(PendingRequest pending, string? reason, SessionNow now, List<SessionEffect> effects)
     {
@@ -182,6 +183,7 @@ public sealed partial class SessionState
             IsReattached = pending.Command is Attach,
         };
         _handles.Add(opener.Handle, handle);
+        (CollectionsMarshal.GetValueRefOrAddDefault(_handlesOf, handle.Incarnation, out _) ??= []).Add(handle);
         effects.Add(new SessionEffect.Present(pending.Name!, new SessionRegistryProtocol.OpenPresent(opened.Incarnation, opener)));
         pending.Opener = null;
         if (pending.Command is Attach && id.IsRelayed)
@@ -360,6 +362,8 @@ public sealed partial class SessionState
     private void RemoveHandle(OpenHandle handle, List<SessionEffect> effects)
     {
         _handles.Remove(handle.Id);
+        if (_handlesOf.TryGetValue(handle.Incarnation, out var others) && others.Remove(handle) && others.Count == 0)
+            _handlesOf.Remove(handle.Incarnation);
         foreach (var iteration in handle.Iterations.ToList())
             RemoveIteration(_iterations[iteration]);
         if (handle.IsTracking && !Trackers(handle.Incarnation).Any())

@@ -33,6 +33,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
 
     private readonly Queue<PendingRequest> _toAttach = new();
     private readonly Dictionary<ulong, OpenHandle> _handles = [];
+    private readonly Dictionary<IncarnationId, HashSet<OpenHandle>> _handlesOf = [];
     private readonly Dictionary<ulong, SectionIteration> _iterations = [];
     private readonly Dictionary<ulong, PendingRequest> _asked = [];
     private readonly HashSet<PendingRequest> _pending = [];
@@ -233,6 +234,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     private void Clear()
     {
         _handles.Clear();
+        _handlesOf.Clear();
         _iterations.Clear();
         _asked.Clear();
         _pending.Clear();

@@ -68,13 +68,14 @@ static bool may_be_sent(const struct client *client, const struct async *async, 
     return !async->has_handle || async->checkpoint->attachment == ATTACHED;
 }
 
-static void try_send(struct client *client, struct async *async, int64_t now)
+/* False if the host has as many requests as it takes. */
+static bool try_send(struct client *client, struct async *async, int64_t now)
 {
     if (!may_be_sent(client, async, now))
-        return;
+        return true;
     if (!calls_add(client, &async->call, true)) {
         client->asyncs_blocked = true;
-        return;
+        return false;
     }
     async->sent = true;
     int64_t budget = async->deadline == DEADLINE_NEVER ? DEADLINE_NEVER : async->deadline > now ? async->deadline - now : 1;
@@ -83,6 +84,7 @@ static void try_send(struct client *client, struct async *async, int64_t now)
     if (async->has_handle)
         wire_patch_u64(async->message + REQUEST_HANDLE_AT, async->checkpoint->host_handle);
     outbox_post(client, async->message, async->length);
+    return true;
 }
 
 /* When it has to be looked at next. */
@@ -251,7 +253,9 @@ static void try_again(struct client *client, struct async *async, int64_t now)
 void asyncs_proceed(struct client *client)
 {
     int64_t now = deadline_now();
-    client->asyncs_due = DEADLINE_NEVER;
+    bool is_any_due = client->asyncs_due <= now;
+    if (is_any_due)
+        client->asyncs_due = DEADLINE_NEVER;
     client->asyncs_blocked = false;
     for (struct async *async = client->asyncs, *next; async != NULL; async = next) {
         next = async->next;
@@ -259,7 +263,9 @@ void asyncs_proceed(struct client *client)
             ended(client, async, SA_AIS_ERR_NOT_EXIST);
             continue;
         }
-        try_send(client, async, now);
+        /* Thousands may wait behind it, and the next answer leads here again. */
+        if (!try_send(client, async, now) && !is_any_due)
+            return;
         int64_t due = due_of(async, now);
         if (due <= now)
             ended(client, async, without_answer(async));
@@ -291,9 +297,7 @@ static bool attached(struct client *client, struct async *async, struct answer *
     struct checkpoint *checkpoint = async->checkpoint;
     if (!result_opened(answer, &opened))
         return false;
-    checkpoint->host_handle = opened.handle;
-    checkpoint->attachment = ATTACHED;
-    checkpoint->consumed = 0; /* What the old connection's host was owed. */
+    checkpoint_attached(checkpoint, opened.handle);
     if (checkpoint->tracker != NULL)
         async_track(checkpoint);
     discard(client, async);

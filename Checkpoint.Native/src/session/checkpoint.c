@@ -1,5 +1,6 @@
 #include "session/checkpoint.h"
 
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -73,19 +74,56 @@ bool checkpoint_track(struct checkpoint *checkpoint)
     return true;
 }
 
+void checkpoint_consume(struct checkpoint *checkpoint)
+{
+    if (checkpoint->consumed++ > 0)
+        return;
+    object_retain(&checkpoint->object);
+    checkpoint->next_owing = checkpoint->client->first_owing;
+    checkpoint->client->first_owing = checkpoint;
+}
+
+static void give_credit(const struct checkpoint *checkpoint)
+{
+    uint8_t message[16];
+    struct wire_writer writer;
+    wire_writer_init(&writer, message, sizeof message);
+    message_put_credit(&writer, checkpoint->host_handle, (int32_t)checkpoint->consumed);
+    outbox_post(checkpoint->client, message, wire_written(&writer));
+}
+
 void checkpoints_give_credit(struct client *client)
 {
-    client->owes_credit = false;
-    for (struct checkpoint *checkpoint = client->checkpoints; checkpoint != NULL && client->link == LINK_UP; checkpoint = checkpoint->next) {
-        if (checkpoint->consumed == 0 || checkpoint->attachment != ATTACHED)
-            continue;
-        uint8_t message[16];
-        struct wire_writer writer;
-        wire_writer_init(&writer, message, sizeof message);
-        message_put_credit(&writer, checkpoint->host_handle, (int32_t)checkpoint->consumed);
+    while (client->first_owing != NULL) {
+        struct checkpoint *checkpoint = client->first_owing;
+        client->first_owing = checkpoint->next_owing;
+        if (client->link == LINK_UP && checkpoint->attachment == ATTACHED && !checkpoint->closed)
+            give_credit(checkpoint);
         checkpoint->consumed = 0;
-        outbox_post(client, message, wire_written(&writer));
+        object_release(&checkpoint->object);
     }
+}
+
+static int compare_host_handles(const void *one, const void *other)
+{
+    uint64_t first = ((const struct checkpoint *)one)->host_handle;
+    uint64_t second = ((const struct checkpoint *)other)->host_handle;
+    return (first > second) - (first < second);
+}
+
+/* Without memory its events would be lost, so the next connection tries again. */
+void checkpoint_attached(struct checkpoint *checkpoint, uint64_t host_handle)
+{
+    checkpoint->host_handle = host_handle;
+    checkpoint->attachment = ATTACHED;
+    if (tsearch(checkpoint, &checkpoint->client->attached, compare_host_handles) == NULL)
+        link_give_up(checkpoint->client);
+}
+
+static void forget_host_handle(struct checkpoint *checkpoint)
+{
+    if (checkpoint->attachment == ATTACHED)
+        tdelete(checkpoint, &checkpoint->client->attached, compare_host_handles);
 }
 
 void checkpoint_give_back(struct client *client, enum command command, uint64_t number)
@@ -109,11 +147,10 @@ struct checkpoint *checkpoint_adopt(
         object_init(&checkpoint->object, HANDLE_CHECKPOINT, destroy_checkpoint);
         checkpoint->client = client;
         object_retain(&client->object);
-        checkpoint->host_handle = opened->handle;
         memcpy(checkpoint->incarnation, opened->incarnation, INCARNATION_BYTES);
         checkpoint->attributes = opened->attributes;
         checkpoint->flags = flags;
-        checkpoint->attachment = session == client->session ? ATTACHED : DETACHED;
+        checkpoint->attachment = DETACHED;
         checkpoint->name_length = name_length;
         memcpy(checkpoint->name, name, name_length);
         bool is_tracked = wants_changes(checkpoint);
@@ -133,7 +170,9 @@ struct checkpoint *checkpoint_adopt(
     if (checkpoint->next != NULL)
         checkpoint->next->previous = checkpoint;
     client->checkpoints = checkpoint;
-    if (checkpoint->attachment == DETACHED && client->link == LINK_UP)
+    if (session == client->session)
+        checkpoint_attached(checkpoint, opened->handle);
+    else if (client->link == LINK_UP)
         async_attach(client, checkpoint);
     if (checkpoint->tracker != NULL)
         begin_tracking(checkpoint);
@@ -146,6 +185,7 @@ bool checkpoint_retire(struct checkpoint *checkpoint)
     if (checkpoint->closed)
         return false;
     checkpoint->closed = true;
+    forget_host_handle(checkpoint);
     if (checkpoint->previous != NULL)
         checkpoint->previous->next = checkpoint->next;
     else
@@ -169,7 +209,9 @@ bool checkpoint_retire(struct checkpoint *checkpoint)
 /* What may be closed is not attached again: it would take the place of another program that comes back, and close that. The session's end closes it. */
 void checkpoints_detach(struct client *client)
 {
+    checkpoints_give_credit(client); /* The connection is gone, so this only forgets what was owed. */
     for (struct checkpoint *checkpoint = client->checkpoints; checkpoint != NULL; checkpoint = checkpoint->next) {
+        forget_host_handle(checkpoint);
         if (checkpoint->attachment == ATTACHED)
             checkpoint->attachment = checkpoint->closing > 0 || checkpoint->close_unknown ? LOST : DETACHED;
         if (checkpoint->tracker != NULL)
@@ -186,10 +228,9 @@ void checkpoints_attach(struct client *client)
 
 struct checkpoint *checkpoint_of_host(struct client *client, uint64_t host_handle)
 {
-    struct checkpoint *checkpoint = client->checkpoints;
-    while (checkpoint != NULL && (checkpoint->host_handle != host_handle || checkpoint->attachment != ATTACHED))
-        checkpoint = checkpoint->next;
-    return checkpoint;
+    struct checkpoint wanted = {.host_handle = host_handle};
+    struct checkpoint **found = (struct checkpoint **)tfind(&wanted, &client->attached, compare_host_handles);
+    return found == NULL ? NULL : *found;
 }
 
 struct checkpoint *checkpoint_find(SaCkptCheckpointHandleT handle)

@@ -30,11 +30,17 @@ bool checkpoint_retire(struct checkpoint *checkpoint);
 void checkpoints_detach(struct client *client);
 void checkpoints_attach(struct client *client);
 
+/* The host has given it that handle over this connection. */
+void checkpoint_attached(struct checkpoint *checkpoint, uint64_t host_handle);
+
 /* The handle of the host over this connection, or NULL. */
 struct checkpoint *checkpoint_of_host(struct client *client, uint64_t host_handle);
 
 /* Begins or ends tracking, as the program wants it now. False when there is no memory to begin. */
 bool checkpoint_track(struct checkpoint *checkpoint);
+
+/* An event has arrived for it. */
+void checkpoint_consume(struct checkpoint *checkpoint);
 
 /* Gives the host credit for the events that have arrived. */
 void checkpoints_give_credit(struct client *client);

@@ -142,8 +142,6 @@ struct client {
     bool is_relayed;
     /* The host iterates by the length of the ids, and then by their bytes. */
     bool host_sorts;
-    /* Some handle has taken events for which the host has no credit yet. */
-    bool owes_credit;
     /* A host has refused to name the members, because this machine's relay is none of them. */
     bool is_unconfigured;
     /* The thread has to clear up after a lost connection. */
@@ -184,6 +182,10 @@ struct client {
     bool asyncs_blocked;
 
     struct checkpoint *checkpoints;
+    /* The attached ones, as a tree of tsearch by their handles at the host. */
+    void *attached;
+    /* Those that have taken events for which the host has no credit yet, with a reference to each. */
+    struct checkpoint *first_owing;
 
     struct callback *first_callback;
     struct callback *last_callback;
@@ -223,6 +225,7 @@ struct checkpoint {
     size_t queued_callbacks;
     /* Events that have arrived and that the host was not told of. */
     unsigned consumed;
+    struct checkpoint *next_owing;
     uint16_t name_length;
     uint8_t name[];
 };

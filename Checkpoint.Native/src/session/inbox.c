@@ -56,8 +56,7 @@ static struct checkpoint *receiver_of(struct client *client, uint64_t host_handl
     struct checkpoint *checkpoint = checkpoint_of_host(client, host_handle);
     if (checkpoint == NULL || checkpoint->tracker == NULL)
         return NULL;
-    checkpoint->consumed++;
-    client->owes_credit = true;
+    checkpoint_consume(checkpoint);
     return checkpoint;
 }
 
@@ -205,8 +204,7 @@ static bool take_messages(struct client *client)
         case FRAME_NEEDS_MORE:
             if (client->asyncs_blocked)
                 asyncs_proceed(client);
-            if (client->owes_credit)
-                checkpoints_give_credit(client);
+            checkpoints_give_credit(client);
             return true;
         case FRAME_TAKEN:
             break;
