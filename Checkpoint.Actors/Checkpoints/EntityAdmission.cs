@@ -29,6 +29,7 @@ internal sealed class EntityAdmission : ReceiveActor
     private readonly HashSet<string> _starting = [];
     private IReadOnlyList<HostId> _hosts = [];
     private string? _refusal;
+    private uint _runs;
     private IActorRef? _leaver;
 
     /// <param name="region">This host's shard region.</param>
@@ -83,7 +84,7 @@ internal sealed class EntityAdmission : ReceiveActor
 
     private void OnRunning(Running running)
     {
-        _running[running.EntityId] = new Run(Sender);
+        _running[running.EntityId] = new Run(Sender, ++_runs);
         _counters.Entities = _running.Count;
         if (_leaver is not null)
             Sender.Tell(CheckpointActor.StopWhenIdle.Instance);
@@ -137,10 +138,10 @@ internal sealed class EntityAdmission : ReceiveActor
     private sealed record CallRoll(ICanTell Registry, SessionRegistryProtocol.RollCall Call) : INoSerializationVerificationNeeded;
 
     /// <summary>Each run counts its roll calls from 1, so it has a mask of its own: an answer to an earlier run then fits no call.</summary>
-    private readonly struct Run(IActorRef entity)
+    private readonly struct Run(IActorRef entity, uint ordinal)
     {
-        /// <summary>Its highest bit is set, so that no call gets the number of a refusal.</summary>
-        private readonly ulong _mask = ~(ulong)Random.Shared.NextInt64();
+        /// <summary>No run makes so many calls that a number equals its mask, and would become the number of a refusal.</summary>
+        private readonly ulong _mask = ~((ulong)ordinal << 32);
 
         public IActorRef Entity => entity;
 

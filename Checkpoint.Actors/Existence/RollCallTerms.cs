@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Security.Cryptography;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
@@ -25,7 +26,7 @@ internal sealed class RollCallTerms(TimeProvider clock)
     private readonly RecentMap<ulong, (long Term, long At)> _terms = new(KeptMin);
 
     /// <summary>With a secret seed, nobody can choose two names that have the same hash.</summary>
-    private readonly long _seed = Random.Shared.NextInt64();
+    private readonly long _seed = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 
     /// <param name="opens">Asked only when the call is accepted.</param>
     public SessionRegistryProtocol.Present Answer(
