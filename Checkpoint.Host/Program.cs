@@ -113,7 +113,10 @@ command.SetAction(async (parsed, _) =>
             SendsToMirror = true,
         };
         using var export = MetricExport.Start(configuration.Options.Otlp, configuration.Options.NodeName, why => StandardLines.Complain($"checkpointd: {why}", LogLevel.WarningLevel));
-        return (await new HostLife(configuration, owner, BootClock.Instance).RunAsync()).ExitCode;
+        var end = await new HostLife(configuration, owner, BootClock.Instance).RunAsync();
+        if (end.ExitCode is ExitCode.StartFailed or ExitCode.BadConfiguration)
+            ProcessEnd.Say($"checkpointd: {end.Why}");
+        return end.ExitCode;
     }
     catch (ConfigurationFaultsException e)
     {

@@ -151,27 +151,10 @@ public sealed record HostOptions
         reader.Relate(DrainTimeout <= ShutdownTimeout, "drain-timeout", "at most", "shutdown-timeout", "it is a part of it");
         reader.Relate(Replication.Heartbeat >= Tick, "replication.heartbeat", "at least", "agent.tick", "time passes for the replication in these steps");
 
-        CheckFiles(reader);
-    }
-
-    /// <summary>Each file for one purpose: the second one that is opened would destroy the first.</summary>
-    private void CheckFiles(OptionsReader reader)
-    {
-        var taken = Lifecycle.DataDirectory.OwnFiles.ToDictionary(name => Path.Combine(DataDirectory, name), name => $"the host's {name}");
-        Take("gateway.socket", SocketPath, "");
-        Take("log.file", Log.File, "", ".1");
-        Take("secret-file", SecretFile, "");
-        Take("redis.users-file", Redis?.UsersFile ?? "", "");
-        Take("store.directory", StoreDirectory, "/content.db", "/content.db-wal");
-        Take("journal.file", Journal.File, "", "-wal", "-shm");
-
-        void Take(string key, string path, params string[] suffixes)
-        {
-            foreach (var suffix in path.Length == 0 ? [] : suffixes)
-            {
-                if (!taken.TryAdd(path + suffix, $"checkpoint.{key}"))
-                    reader.Fault(key, $"= {reader.Text(key)}, is the file that {taken[path + suffix]} is");
-            }
-        }
+        var paths = new TakenPaths(reader, DataDirectory, SocketPath, Log.File);
+        paths.Take("secret-file", SecretFile, "");
+        paths.Take("redis.users-file", Redis?.UsersFile ?? "", "");
+        paths.Take("store.directory", StoreDirectory, "/content.db", "/content.db-wal");
+        paths.Take("journal.file", Journal.File, "", "-wal", "-shm");
     }
 }

@@ -55,7 +55,8 @@ internal sealed class SocketFile : IDisposable
     }
 
     /// <summary>A run that was killed left its socket, at which nobody listens. Whatever else is there is somebody's.</summary>
-    private static void ClearPlace(string path)
+    /// <inheritdoc cref="SocketFile(string)" path="/exception"/>
+    public static void ClearPlace(string path)
     {
         if (!File.Exists(path))
             return;

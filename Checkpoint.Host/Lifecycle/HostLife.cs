@@ -111,7 +111,7 @@ public sealed class HostLife(HostConfiguration configuration, HostOwner owner, T
         catch (Exception e) // Whatever it is: a run that is not ready has to end.
         {
             if (shutdown.ShutdownReason is null && !run.HasEnd)
-                system.Log.Error(e, "not ready: {0}", e.Message);
+                system.Log.Error(e is StartFailedException ? null : e, "not ready: {0}", e.Message);
             await run.EndAsync(e.Message, e is StartFailedException failed ? failed.ExitCode : ExitCode.StartFailed);
         }
 

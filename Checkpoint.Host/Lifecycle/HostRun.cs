@@ -80,6 +80,9 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         await Task.WhenAny(prepared, seeds.Refused);
         ThrowIfRefused(seeds);
         var losses = await prepared;
+
+        // A host that fails after it has joined would count as missing.
+        UseSocketPath(() => SocketFile.ClearPlace(_options.SocketPath));
         var store = await OpenStoreAsync(journal, limit, waiting.Token);
 
         var joining = Joining.Start(system, clock);
@@ -360,27 +363,30 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     /// </summary>
     private void OpenGateway(CheckpointNode node, ShownMemory? shown, GatewayEndpoint endpoint)
     {
-        GatewayServer gateway;
-        try
-        {
-            gateway = GatewayServer.Start(
-                _options.Gateway, configuration.Node.Sessions, node.Services.Sessions, node.Services.Machine, clock, node.System, shown, endpoint.Sockets,
-                node.Services.Counters.Calls);
-            state.SocketAlarm = () => gateway.SocketAlarm;
-            state.Opened();
-            _gateway = gateway;
-            _ = LocalAlarmWatch.RunAsync(node, gateway, new(_options.SecretFile), clock);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or System.Net.Sockets.SocketException)
-        {
-            throw new StartFailedException($"checkpoint.gateway.socket {_options.SocketPath} cannot be opened: {e.Message}", e);
-        }
-
+        UseSocketPath(() => _gateway = GatewayServer.Start(
+            _options.Gateway, configuration.Node.Sessions, node.Services.Sessions, node.Services.Machine, clock, node.System, shown,
+            endpoint.Sockets, node.Services.Counters.Calls));
+        var gateway = _gateway!;
+        state.SocketAlarm = () => gateway.SocketAlarm;
+        state.Opened();
+        _ = LocalAlarmWatch.RunAsync(node, gateway, new(_options.SecretFile), clock);
         CoordinatedShutdown.Get(node.System).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "close-gateway", () =>
         {
             gateway.Dispose();
             return Task.FromResult(Akka.Done.Instance);
         });
+    }
+
+    private void UseSocketPath(Action use)
+    {
+        try
+        {
+            use();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or System.Net.Sockets.SocketException)
+        {
+            throw new StartFailedException($"checkpoint.gateway.socket {_options.SocketPath} cannot be opened: {e.Message}", e);
+        }
     }
 
     /// <summary>A host that a view left out, or that has lost a part, ends with the code that says so.</summary>

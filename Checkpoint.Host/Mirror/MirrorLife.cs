@@ -14,9 +14,6 @@ namespace Checkpoint.Host.Mirror;
 /// <summary>A mirror's process, from its start until it is told to stop. It needs no host to start, so that it can be promoted without one.</summary>
 internal static class MirrorLife
 {
-    /// <summary>A host's store has another name, so neither can open the other's.</summary>
-    private const string StoreName = "mirror";
-
     /// <summary>After that the process ends in the middle of a save, which the store survives.</summary>
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(5);
 
@@ -33,7 +30,7 @@ internal static class MirrorLife
         foreach (var warning in common.Warnings)
             Warn(warning);
 
-        var (store, files, machine) = Load(Path.Combine(directory.Path, StoreName), options, clock, Warn);
+        var (store, files, machine) = Load(Path.Combine(directory.Path, HostClientOptions.MirrorStoreName), options, clock, Warn);
         var connector = common.Connector(Warn);
         var hosts = new HostFinder(common, connector, clock);
         var follower = new MirrorFollower(options, machine, store.Contents!.Metadata.Id, files, hosts, () => connector.InUse, log, clock);

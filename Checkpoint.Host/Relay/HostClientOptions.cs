@@ -15,6 +15,9 @@ namespace Checkpoint.Host.Relay;
 /// <summary>The keys of a host file by which a relay or a mirror finds the hosts, and logs in there.</summary>
 internal sealed record HostClientOptions
 {
+    /// <summary>A host's store has another name, so neither can open the other's.</summary>
+    public const string MirrorStoreName = "mirror";
+
     private const int HostsMax = 64;
     private const int StandardPort = 4711;
 
@@ -64,13 +67,14 @@ internal sealed record HostClientOptions
         var beside = reader.IsFaulty("data-directory") ? here : directory;
         var gateway = GatewayOptions.Read(reader, PathRules.Socket(reader, "gateway.socket", reader.Required("gateway.socket"), beside));
         var clients = process is null ? gateway.ClientsMax : new LimitRules(process, own.HasPath, faults).ApplyToRelayClients(gateway.ClientsMax);
+        var secretFile = PathRules.File(reader, "secret-file", reader.Text("secret-file"), here);
         var options = new HostClientOptions
         {
             Name = reader.Text("node-name") is { Length: > 0 } name ? name : Environment.MachineName,
             Hosts = [.. reader.Texts($"{role}.hosts", HostsMax).Select(host => EndpointOf(reader, role, host)).Distinct()],
             DataDirectory = directory,
             Gateway = gateway with { ClientsMax = clients },
-            Secret = ReadSecret(reader, PathRules.File(reader, "secret-file", reader.Text("secret-file"), here)),
+            Secret = ReadSecret(reader, secretFile),
             Tls = TlsRules.Read(reader, here, needsValidCertificate ? null : warnings) is { } tls
                 ? tls with { ServerName = reader.Text($"{role}.server-name") }
                 : null,
@@ -79,6 +83,8 @@ internal sealed record HostClientOptions
             Warnings = warnings,
         };
         HostOptions.CheckNames(reader, options.Name, gateway.SocketPath);
+        string[] roleFiles = role == "mirror" ? [$"{MirrorStoreName}/content.db"] : [LastRun.RunName, LastRun.OriginName];
+        new TakenPaths(reader, directory, gateway.SocketPath, options.Log.File, roleFiles).Take("secret-file", secretFile, "");
         var whole = complete(reader, options);
         if (faults.Count > 0)
             throw new ConfigurationFaultsException(faults);

@@ -14,6 +14,9 @@ namespace Checkpoint.Host.Relay;
 /// <param name="boot">Identifies this boot of the machine.</param>
 public sealed class LastRun(string directory, string boot)
 {
+    internal const string RunName = "relay-run";
+    internal const string OriginName = "relay-origin";
+
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
     private const int WorkingDirectory = -100; // AT_FDCWD
     private const uint InodeOnly = 0x100; // STATX_INO
@@ -21,10 +24,10 @@ public sealed class LastRun(string directory, string boot)
     /// <summary>False if another program has removed the record.</summary>
     public bool Exists => File.Exists(RunFile) && File.Exists(OriginFile);
 
-    private string RunFile => Path.Combine(directory, "relay-run");
+    private string RunFile => Path.Combine(directory, RunName);
 
     /// <summary>A file of its own, because a relay of 0.9 accepts nothing but the number in the other.</summary>
-    private string OriginFile => Path.Combine(directory, "relay-origin");
+    private string OriginFile => Path.Combine(directory, OriginName);
 
     /// <summary>A sandbox may hide the id of the boot. The directory alone then decides.</summary>
     public static LastRun In(string directory) => new(directory, File.Exists(BootIdFile) ? File.ReadAllText(BootIdFile).Trim() : "");

@@ -58,6 +58,8 @@ public sealed class ServeSpecs : IDisposable
             Assert.Contains("is using", (await CommandAsync("serve", "--data", data, "--host-program", HostProgram)).Error, StringComparison.Ordinal);
 
             var link = DefaultSocket.OfServe(_home.Folder);
+            File.Delete(link);
+            await Eventually.TrueAsync("the link is back", () => Task.FromResult(File.Exists(link)));
             await using var client = await CheckpointClient.ConnectAsync($"SocketPath={link}");
             var orders = await client.OpenOrCreateAsync("orders");
             var killed = client.HostName;

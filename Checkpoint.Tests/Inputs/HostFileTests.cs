@@ -188,6 +188,18 @@ public sealed class HostFileTests : IDisposable
         Assert.Contains($"checkpoint.{key} cannot be used: /proc/sys", run.Out, StringComparison.Ordinal);
     }
 
+    [Theory(DisplayName = "config check refuses one path for two purposes for a relay and a mirror too")]
+    [InlineData("relay", "log.file = lock")]
+    [InlineData("relay", "log.file = checkpoint.sock")]
+    [InlineData("mirror", "gateway.socket = mirror")]
+    [Trait("Category", "Long")]
+    public async Task Shared_path_for_role(string role, string setting)
+    {
+        var run = await CheckAsync($"checkpoint {{ {role}.hosts = [localhost], secret-file = \"\", {setting} }}");
+
+        Assert.Contains($"checkpoint.{setting}, ", run.Out, StringComparison.Ordinal);
+    }
+
     [Theory(DisplayName = "config check refuses an address that this machine does not have")]
     [InlineData("akka.remote.checkpoint-tcp.hostname", "192.0.2.1", "host")]
     [InlineData("checkpoint.http.endpoint", "192.0.2.1:4713", "host")]

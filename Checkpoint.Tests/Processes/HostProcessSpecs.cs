@@ -64,6 +64,21 @@ public sealed partial class HostProcessSpecs
         Assert.Contains(second.Log, line => line.StartsWith("checkpointd: cannot start remoting:", StringComparison.Ordinal));
     }
 
+    [Fact(DisplayName = "A host whose socket is in use joins no view, and says why on standard error without a stack trace")]
+    public async Task Socket_in_use()
+    {
+        await using var cluster = HostCluster.Of(2);
+        var first = cluster.Start(0);
+        await first.ReadyAsync();
+        var second = cluster.Start(1, $"checkpoint.gateway.socket={cluster.SocketPath(0)}");
+
+        Assert.Equal(ExitCode.StartFailed, await second.ExitCodeAsync());
+        Assert.Equal(0, (await Cli.CliRun.OfAsync(["status", "--expect", "1", "--socket", cluster.SocketPath(0)])).ExitCode);
+        Assert.Contains(
+            $"checkpointd: checkpoint.gateway.socket {cluster.SocketPath(0)} cannot be opened: another process listens there", second.Log);
+        Assert.DoesNotContain(second.Log, line => line.Contains(nameof(StartFailedException), StringComparison.Ordinal));
+    }
+
     [Fact(DisplayName = "A data directory that a live host uses is refused")]
     public async Task Directory_in_use()
     {

@@ -75,7 +75,7 @@ public sealed class RedisCommandTests : IAsyncLifetime
         Assert.Equal("2"u8.ToArray(), _cluster.Content["zero"].TryLookup("new", long.MaxValue, out _)?.Data.ToArray());
     }
 
-    [Fact(DisplayName = "In a full checkpoint only the command that needs room gets OOM; an asynchronous checkpoint is refused")]
+    [Fact(DisplayName = "In a full checkpoint only the command that needs room gets LIMIT; an asynchronous checkpoint is refused")]
     public async Task Foreign_checkpoints()
     {
         _cluster.Content.Create("small", maxSections: 2).Put("a", "1"u8.ToArray());
@@ -83,7 +83,7 @@ public sealed class RedisCommandTests : IAsyncLifetime
         await _cluster.SetUserAsync("foreign", RedisCluster.Password, "write:small", "write:loose");
         using var client = await _cluster.ConnectAsync(user: "foreign");
 
-        Assert.Matches(@"^\+OK; -OOM [^;]*; :2; \+OK$", await client.SayAsync("SET b 1; SET c 1; INCR a; RENAME b d"));
+        Assert.Matches(@"^\+OK; -LIMIT [^;]*; :2; \+OK$", await client.SayAsync("SET b 1; SET c 1; INCR a; RENAME b d"));
         Assert.StartsWith("+OK; -ERR loose is asynchronous", await client.SayAsync("SELECT 1; GET a"));
     }
 

@@ -45,7 +45,7 @@ public sealed class RedisHostSpecs(SharedRedisHost host)
         await _cluster.SetUserAsync("foreign", RedisCluster.Password, "write:small", "write:loose", "read:absent");
         using var client = await _cluster.ConnectAsync(user: "foreign");
 
-        Assert.Matches(@"^\+OK; -OOM [^;]*; :2; \+OK$", await client.SayAsync("SET b 1; SET c 1; INCR a; RENAME b d"));
+        Assert.Matches(@"^\+OK; -LIMIT [^;]*; :2; \+OK$", await client.SayAsync("SET b 1; SET c 1; INCR a; RENAME b d"));
         Assert.StartsWith("+OK; -ERR loose is asynchronous", await client.SayAsync("SELECT 1; GET a"));
         Assert.StartsWith("+OK; -ERR absent does not exist", await client.SayAsync("SELECT 2; GET a"));
     }

@@ -129,7 +129,7 @@ function listFrom(what, first) {
 }
 
 function showChanges({ position, gap, rows: changes }) {
-  if (watched.position === undefined) tell(Date.now(), `Watching from update ${position} on.`, $("changes"));
+  if (watched.position === undefined) tell(Date.now(), "Watching for changes.", $("changes"));
   else if (gap) tell(Date.now(), "More has changed than is listed.", $("changes"));
   for (const change of changes) tell(Date.now(), `${readable(change.name)}: ${{ Deleted: "deleted", Expired: "expired", OwnerEnded: "its owner has ended" }[change.kind] ?? "changed"}, update ${change.position}`, $("changes"));
   [$("changes-part").hidden, watched.position] = [false, position];

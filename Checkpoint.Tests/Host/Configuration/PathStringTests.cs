@@ -34,6 +34,9 @@ public sealed class PathStringTests : IDisposable
     [InlineData("log.file = checkpoint.sock", "log.file = checkpoint.sock, is the file that checkpoint.gateway.socket is")]
     [InlineData("journal.file = \"@/data/checkpoint.sock\"", "journal.file = @/data/checkpoint.sock, is the file that checkpoint.gateway.socket is")]
     [InlineData("gateway.socket = ready", "gateway.socket = ready, is the file that the host's ready is")]
+    [InlineData("log.file = store", "log.file = store, must be a file, but checkpoint.store.directory needs a directory there")]
+    [InlineData("gateway.socket = store", "gateway.socket = store, must be a file, but checkpoint.store.directory needs a directory there")]
+    [InlineData("log.file = \"lock/x\"", "log.file = lock/x, cannot be: the host's lock is no directory")]
     public void Wrong(string hocon, string fault)
     {
         File.WriteAllText(Path.Combine(_directory.FullName, "file"), "this is a text and no database at all");

@@ -38,6 +38,8 @@ internal sealed class DefaultLink : IDisposable
     /// <summary>The default of <c>--data</c>; null without a usable home.</summary>
     public string? DataDirectory { get; }
 
+    public bool IsRemoved => Path is not null && new FileInfo(Path).LinkTarget is null;
+
     /// <summary>By a rename, so that the link is never missing.</summary>
     public void PointTo(string socket)
     {

@@ -16,10 +16,12 @@ internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, st
 {
     private static readonly TimeSpan RestartPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan LinkInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly List<int> _ready = [];
     private Func<Task>? _announce;
+    private bool _isLinkLost;
 
     /// <summary>Ends when all hosts have.</summary>
     /// <param name="announce">Called when all are ready for the first time.</param>
@@ -30,6 +32,7 @@ internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, st
         link.PointTo(directory.SocketOf(0)); // Already now, for 'status' and 'force' while a restore waits.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         await using var hint = terminal.Clock.CreateTimer(_ => SayIfWaiting(), null, StartWait, Timeout.InfiniteTimeSpan);
+        await using var keeper = terminal.Clock.CreateTimer(_ => KeepLink(), null, LinkInterval, LinkInterval);
         await Task.WhenAll(Enumerable.Range(0, directory.Hosts).Select(async host =>
         {
             try
@@ -132,6 +135,25 @@ internal sealed class ServedHosts(ServeDirectory directory, DefaultLink link, st
             if (_ready is [var other, ..])
                 link.PointTo(directory.SocketOf(other));
             return wasReady;
+        }
+    }
+
+    private void KeepLink()
+    {
+        lock (_gate)
+        {
+            try
+            {
+                if (link.IsRemoved)
+                    link.PointTo(directory.SocketOf(_ready.FirstOrDefault()));
+                _isLinkLost = false;
+            }
+            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+            {
+                if (!_isLinkLost)
+                    Say($"{link.Path} was removed and cannot be made again, so programs need the connection string: {fault.Message}");
+                _isLinkLost = true;
+            }
         }
     }
 

@@ -31,8 +31,7 @@ internal sealed partial class HostException(AisStatus status, Reply.Error error)
 
         // A host answers UNAVAILABLE only to a call that it has not begun.
         AisStatus.Unavailable => new(answer.Status, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
-        AisStatus.NoSpace => OutOfMemory(answer.Reason),
-        AisStatus.NoMemory or AisStatus.NoResources => OfShortage(answer.Reason ?? ""),
+        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OfShortage(answer.Reason ?? ""),
         // A checkpoint that a C or .NET program has created has its own limits on keys and values.
         AisStatus.InvalidParam when isChange => Refused(answer.Status, $"{LimitException.Prefix} {answer.Reason}"),
         // A promotion has moved the database. Redis answers so after it has been made a replica.

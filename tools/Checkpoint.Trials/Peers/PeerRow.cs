@@ -13,6 +13,7 @@ public sealed record PeerRow(string Name, PeerClient Client, PeerOperation Opera
         new("c-sync-1k-8", PeerClient.C, PeerOperation.SyncWrite, 1024, 8),
         new("c-sync-1k-8-threads", PeerClient.C, PeerOperation.SyncWrite, 1024, 8) { SharesHandle = true },
         new("c-sync-16k-1", PeerClient.C, PeerOperation.SyncWrite, 16 * 1024, 1),
+        new("c-sync-16k-8", PeerClient.C, PeerOperation.SyncWrite, 16 * 1024, 8),
         new("c-sync-256k-1", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 1),
         new("c-sync-256k-8", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 8),
         new("c-sync-256k-8-threads", PeerClient.C, PeerOperation.SyncWrite, 256 * 1024, 8) { SharesHandle = true },
