@@ -4,21 +4,17 @@ namespace Checkpoint.Actors.Diagnostics;
 
 /// <summary>
 /// Gives back what a start or a time of load has left behind, once a host has had next to nothing to do for a while: the collector and malloc keep free memory,
-/// and without load nothing makes them look at it. At rest it also has young objects collected early. One thread tells it of the time.
+/// and without load nothing makes them look at it. One thread tells it of the time.
 /// </summary>
 /// <param name="allocated">Bytes that the process has allocated so far.</param>
 /// <param name="giveBack">Called on the thread that tells of the time.</param>
-/// <param name="collectYoung">The same.</param>
-public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action collectYoung)
+public sealed class IdleMemory(Func<long> allocated, Action giveBack)
 {
     /// <summary>Of so much time at most a tenth may have gone into work. Nanoseconds.</summary>
     public const long Period = 20 * AisTime.NanosecondsPerSecond;
 
     /// <summary>Allocated since the last time: less is not worth a collection. A host at rest takes about a minute for it.</summary>
     public const long BytesMin = 16L * 1024 * 1024;
-
-    /// <summary>The room for young objects is made for load. At rest they are collected after so many bytes, and the rest of that room is never touched.</summary>
-    public const long YoungBytesMax = 1024 * 1024;
 
     /// <summary>A larger host is not disturbed to save a few megabytes.</summary>
     private const long HeapBytesMax = 64L * 1024 * 1024;
@@ -30,15 +26,13 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
     private long _beganAt = long.MinValue;
     private long _busy;
     private long _allocated;
-    private long _allocatedAtYoung;
 
     /// <summary>Of this process. It stands still for the collection, which another thread begins.</summary>
     /// <param name="contentBytes">A host with much content is not stopped to save a few megabytes.</param>
     /// <param name="lease">Nanoseconds.</param>
     public static IdleMemory OfProcess(Func<long> contentBytes, long lease) => new(
         () => GC.GetTotalAllocatedBytes(),
-        () => ThreadPool.UnsafeQueueUserWorkItem(_ => Collect(contentBytes(), lease), null),
-        () => ThreadPool.UnsafeQueueUserWorkItem(static _ => GC.Collect(0, GCCollectionMode.Forced, blocking: false), null));
+        () => ThreadPool.UnsafeQueueUserWorkItem(_ => Collect(contentBytes(), lease), null));
 
     /// <param name="now">Monotonic nanoseconds.</param>
     /// <param name="wasAtRest">Nothing was under way since the last time.</param>
@@ -49,12 +43,6 @@ public sealed class IdleMemory(Func<long> allocated, Action giveBack, Action col
         if (!wasAtRest)
             _busy += now - _now;
         _now = now;
-        if (wasAtRest && allocated() is var total && total - _allocatedAtYoung >= YoungBytesMax)
-        {
-            _allocatedAtYoung = total;
-            collectYoung();
-        }
-
         if (now - _beganAt < Period)
             return;
         var isIdle = _busy <= Period / 10;

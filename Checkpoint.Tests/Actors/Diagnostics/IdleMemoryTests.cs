@@ -13,7 +13,7 @@ public sealed class IdleMemoryTests
     [Fact(DisplayName = "Memory is given back after a period without work, and again only when as much was allocated; never while the host works")]
     public void Periods()
     {
-        var memory = new IdleMemory(() => _allocated, () => _given++, () => { });
+        var memory = new IdleMemory(() => _allocated, () => _given++);
         memory.Tick(_now, wasAtRest: true);
 
         Assert.Equal(0, GivenIn(memory, busyOf100: 20));
@@ -22,25 +22,6 @@ public sealed class IdleMemoryTests
         _allocated += IdleMemory.BytesMin;
         Assert.Equal(0, GivenIn(memory, busyOf100: 100));
         Assert.Equal(1, GivenIn(memory, busyOf100: 0));
-    }
-
-    [Fact(DisplayName = "Young objects are collected early only at rest, and only when enough of them have come")]
-    public void Young()
-    {
-        var collected = 0;
-        var memory = new IdleMemory(() => _allocated, () => { }, () => collected++);
-
-        Assert.Equal(0, CollectedAfter(IdleMemory.YoungBytesMax, wasAtRest: false));
-        Assert.Equal(1, CollectedAfter(0, wasAtRest: true));
-        Assert.Equal(1, CollectedAfter(IdleMemory.YoungBytesMax - 1, wasAtRest: true));
-        Assert.Equal(2, CollectedAfter(1, wasAtRest: true));
-
-        int CollectedAfter(long bytes, bool wasAtRest)
-        {
-            _allocated += bytes;
-            memory.Tick(_now += Tick, wasAtRest);
-            return collected;
-        }
     }
 
     [Theory(DisplayName = "A heap is compacted only if the pause stays within half the lease")]
