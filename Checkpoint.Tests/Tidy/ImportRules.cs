@@ -42,7 +42,7 @@ public sealed partial class ImportRules
         "Replication/Agent/", "Replication/Links/",
         "Sessions/Administration", "Sessions/Door", "Sessions/IClientLink", "Sessions/LeaveCheck", "Sessions/MemberDirectory", "Sessions/MemberHost", "Sessions/RemoteClientLink", "Sessions/Session.cs",
         "Mirror/Link/", "Mirror/Map/MirrorSerializer", "Sessions/MirrorCommands", "Sessions/SessionRegistry", "Sessions/SessionSerializer", "Sessions/SessionSetup",
-        "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning",
+        "Membership/GossipPace", "Membership/HostIds", "Membership/HostSerializer", "Membership/ViewDowning",
         "Membership/ViewJournal", "Membership/ViewRows",
     ];
 

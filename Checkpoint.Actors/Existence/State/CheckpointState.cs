@@ -118,7 +118,7 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
         open.Reattach is { } incarnation && Lives.TryGetValue(incarnation, out var life)
             ? life.Openers.Samples
                 .Where(waiting => lostAt.ContainsKey(waiting.Host) && (waiting.Flags & ~OpenFlags.Create) == (open.Opener.Flags & ~OpenFlags.Create))
-                .MinBy(waiting => (lostAt[waiting.Host], waiting.Handle))
+                .MinBy(waiting => (lostAt[waiting.Host], waiting.Handle, waiting.Session.Value))
             : null;
 
     /// <param name="isDone">

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Checkpoint.Protocol;
 using static Checkpoint.Actors.Checkpoints.CheckpointProtocol;
+using Group = System.Collections.Immutable.ImmutableSortedDictionary<
+    Checkpoint.Actors.Existence.OpenerKey, Checkpoint.Actors.Checkpoints.CheckpointProtocol.Opener>;
 
 namespace Checkpoint.Actors.Existence;
 
@@ -10,15 +12,16 @@ namespace Checkpoint.Actors.Existence;
 /// </summary>
 public sealed class OpenerSet
 {
-    private static readonly ImmutableSortedDictionary<OpenerKey, Opener> EmptyGroup = ImmutableSortedDictionary.Create<OpenerKey, Opener>(
+    private static readonly Group EmptyGroup = ImmutableSortedDictionary.Create<OpenerKey, Opener>(
         Comparer<OpenerKey>.Create(static (one, other) => (one.Handle, one.Session.Value).CompareTo((other.Handle, other.Session.Value))));
 
-    private readonly ImmutableDictionary<(HostId Host, OpenFlags Flags), ImmutableSortedDictionary<OpenerKey, Opener>> _groups;
+    /// <summary>Sorted, because the hash of a host differs between processes, and a seed must repeat its schedule.</summary>
+    private readonly ImmutableSortedDictionary<(HostId Host, OpenFlags Flags), Group> _groups;
 
-    private OpenerSet(ImmutableDictionary<(HostId, OpenFlags), ImmutableSortedDictionary<OpenerKey, Opener>> groups, int count) =>
+    private OpenerSet(ImmutableSortedDictionary<(HostId, OpenFlags), Group> groups, int count) =>
         (_groups, Count) = (groups, count);
 
-    public static OpenerSet Empty { get; } = new([], 0);
+    public static OpenerSet Empty { get; } = new(ImmutableSortedDictionary<(HostId, OpenFlags), Group>.Empty, 0);
 
     public int Count { get; }
 

@@ -14,11 +14,10 @@ namespace Checkpoint.Actors.Replication;
 /// </summary>
 internal static class UpdateBuffers
 {
-    /// <summary>The elements of a vector all lie in the message that has brought it.</summary>
     public static ReusedBuffer? Of(ContentOp op) => op switch
     {
         ContentOp.Overwrite overwrite => ReusedBuffer.Of(overwrite.Data),
-        ContentOp.Write { Elements: [var first, ..] } => ReusedBuffer.Of(first.Data),
+        ContentOp.Write write => write.Buffer,
         ContentOp.CreateSection create => ReusedBuffer.Of(create.Data),
         _ => null,
     };

@@ -146,6 +146,9 @@ public abstract record ContentOp
 
         /// <summary>Of all ids. Counted once, as the data is: whoever asks works on the vector in slices.</summary>
         public long IdBytes { get; } = Elements.Sum(element => (long)element.Id.Length);
+
+        /// <summary>The elements of a vector all lie in the message that has brought it.</summary>
+        internal ReusedBuffer? Buffer { get; } = Elements is [var first, ..] ? ReusedBuffer.Of(first.Data) : null;
     }
 
     /// <summary>saCkptSectionOverwrite: content and size are replaced; heals a corrupted section.</summary>
