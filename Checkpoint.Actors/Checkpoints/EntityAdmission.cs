@@ -137,7 +137,9 @@ internal sealed class EntityAdmission : ReceiveActor
 
     private sealed record CallRoll(ICanTell Registry, SessionRegistryProtocol.RollCall Call) : INoSerializationVerificationNeeded;
 
-    /// <summary>Each run counts its roll calls from 1, so it has a mask of its own: an answer to an earlier run then fits no call.</summary>
+    /// <summary>
+    /// Each run counts its roll calls from 1, so it has a mask of its own: an answer to an earlier run then fits no call.
+    /// </summary>
     private readonly struct Run(IActorRef entity, uint ordinal)
     {
         /// <summary>No run makes so many calls that a number equals its mask, and would become the number of a refusal.</summary>

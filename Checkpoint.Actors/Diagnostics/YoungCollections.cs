@@ -17,7 +17,9 @@ public sealed class YoungCollections(long lease, Func<YoungCollections.Heap> rea
     private Heap _atLastCollection;
     private Heap _atLastFullEnd;
 
-    /// <summary>Without the compaction, the runtime would promote the survivors in place, and with them all the gaps between them.</summary>
+    /// <summary>
+    /// Without the compaction, the runtime would promote the survivors in place, and with them all the gaps between them.
+    /// </summary>
     /// <param name="lease">Nanoseconds.</param>
     public static YoungCollections OfProcess(long lease) =>
         new(lease, Heap.OfProcess, static () => GC.Collect(1, GCCollectionMode.Forced, blocking: true, compacting: true));

@@ -95,7 +95,8 @@ public sealed class CoalescingSchedulerTests : IDisposable
         ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(TimeSpan.Zero, interval, slow, "tick", ActorRefs.NoSender);
         Assert.Equal("slow", Take(told));
         using var others = new Cancelable(Actions);
-        ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(interval, interval, new Receiver("other", told), "tick", ActorRefs.NoSender, others);
+        ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(
+            interval, interval, new Receiver("other", told), "tick", ActorRefs.NoSender, others);
         Assert.Equal(["other", "other", "other"], [Take(told), Take(told), Take(told)]);
         others.Cancel();
 

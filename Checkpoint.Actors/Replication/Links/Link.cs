@@ -52,7 +52,8 @@ internal sealed record Link(IActorRef Agent, OutgoingLink Outgoing, LateMessages
         if (arrival.Piece is not LinkPiece.Parcel parcel)
             return false;
         DelayedBytes += LinkCodec.ParcelMaxBytes;
-        var delays = arrival.Message is null && parcel.Total <= OutgoingLink.WindowMaxBytes && DelayedBytes <= OutgoingLink.WindowMaxBytes / 2;
+        var fitsWindow = parcel.Total <= OutgoingLink.WindowMaxBytes;
+        var delays = arrival.Message is null && fitsWindow && DelayedBytes <= OutgoingLink.WindowMaxBytes / 2;
         DelayedBytes = delays ? DelayedBytes : 0;
         return delays;
     }

@@ -41,11 +41,13 @@ public sealed record LinkArrival(HostId From, LinkPiece Piece, HostMessage? Mess
     {
         try
         {
-            return new(from, piece, messageOf(piece, incoming) is { } message ? HostMessageCodec.Decode(message) : null) { Bytes = frameBytes };
+            var message = messageOf(piece, incoming) is { } bytes ? HostMessageCodec.Decode(bytes) : null;
+            return new(from, piece, message) { Bytes = frameBytes };
         }
         catch (Exception e)
         {
-            return new(from, piece, Failure: e) { Bytes = frameBytes }; // Bytes that our decoder is not proof against, or no memory: the machines ask again.
+            // The decoder has failed on these bytes, or has found no memory. The machines ask again.
+            return new(from, piece, Failure: e) { Bytes = frameBytes };
         }
     }
 }

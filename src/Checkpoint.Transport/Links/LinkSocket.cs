@@ -127,7 +127,9 @@ public sealed class LinkSocket : IDisposable
         }
     }
 
-    /// <summary>A large part leaves in one call with what stands before it, so that the other host does not wake up for a head alone.</summary>
+    /// <summary>
+    /// A large part leaves in one call with what stands before it, so that the other host does not wake up for a head alone.
+    /// </summary>
     private void Gather(ReadOnlyMemory<byte> part)
     {
         if (part.Length <= GatheredMaxBytes || _backlog is null || _stream != _raw || !MemoryMarshal.TryGetArray(part, out var array))

@@ -176,7 +176,9 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     private static TimeSpan RoundUp(TimeSpan time, TimeSpan grid) => TimeSpan.FromTicks((time.Ticks + grid.Ticks - 1) / grid.Ticks * grid.Ticks);
 
-    /// <summary>A cancelled entry stays in the queue until it is due. It drops its action at once, which may refer to a stopped actor.</summary>
+    /// <summary>
+    /// A cancelled entry stays in the queue until it is due. It drops its action at once, which may refer to a stopped actor.
+    /// </summary>
     private sealed class Entry : IDisposable
     {
         private CancellationTokenRegistration _registration;

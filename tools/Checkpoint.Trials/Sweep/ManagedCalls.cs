@@ -45,7 +45,8 @@ internal sealed class ManagedCalls(SweepSetting setting, CheckpointClient client
         await client.UnlinkAsync(name);
     }
 
-    private async ValueTask CreateAndDeleteAsync(int number) => await filled.DeleteSectionAsync(await filled.CreateSectionAsync("new", Value));
+    private async ValueTask CreateAndDeleteAsync(int number) =>
+        await filled.DeleteSectionAsync(await filled.CreateSectionAsync("new", Value));
 
     private async ValueTask CreateAndDeleteEphemeralAsync(int number) =>
         await filled.DeleteSectionAsync(await filled.CreateEphemeralSectionAsync("new", Value));

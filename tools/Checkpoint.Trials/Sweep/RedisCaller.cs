@@ -32,7 +32,8 @@ internal sealed class RedisCaller : IDisposable
     /// <summary>Replaces the content of the database with a key and an element of each collection for each section.</summary>
     public void Fill()
     {
-        const string Commands = "SET key:{n} {v}; HSET hash {n} {v}; SADD set {n}; ZADD sorted {n} {n}; RPUSH list {v}; XADD stream * f {v}";
+        const string Commands =
+            "SET key:{n} {v}; HSET hash {n} {v}; SADD set {n}; ZADD sorted {n} {n}; RPUSH list {v}; XADD stream * f {v}";
         Send(Encode("FLUSHDB", () => 0));
         foreach (var numbers in Enumerable.Range(0, _setting.Scale.Sections).Chunk(20))
         {

@@ -15,7 +15,8 @@ internal sealed record SweepScale(string Name, int Bytes, int Sections, int Hand
     /// <summary>The usual scale comes first. Each of the others changes one thing, except that large values have fewer sections.</summary>
     public static SweepScale[] Of(TrialOptions options)
     {
-        var usual = new SweepScale("usual", Bytes: 200, options.Number("sections"), options.Number("handles"), Checkpoints: 100, Clients: 20);
+        var usual = new SweepScale(
+            "usual", Bytes: 200, options.Number("sections"), options.Number("handles"), Checkpoints: 100, Clients: 20);
         return
         [
             usual,

@@ -122,7 +122,8 @@ public sealed class SweepTrial(TrialOptions options) : RedisTrial(options)
     {
         var client = await ConnectAsync(contact);
         var name = $"{_setting.Prefix}-idle-{Random.Next()}";
-        await ForAsync(0, _setting.Scale.Handles, AtOnce, async (_, cancel) => await client.OpenOrCreateAsync(name, _setting.Attributes, cancel));
+        await ForAsync(0, _setting.Scale.Handles, AtOnce, async (_, cancel) =>
+            await client.OpenOrCreateAsync(name, _setting.Attributes, cancel));
         return client;
     }
 

@@ -55,7 +55,7 @@ public sealed class UpdateBuffersTests
 
         Assert.True(Buffer.IsReturned);
         foreach (var reader in Enumerable.Range(0, 3))
-            Assert.Equal(TableDriver.Bytes(Size, Value), ((QueryResult.Read)pump.Read(reader, checkpoint, new ReadElement(Id, 0, Size)).Result).Data[0]);
+            Assert.Equal(TableDriver.Bytes(Size, Value), pump.Read(reader, checkpoint, new ReadElement(Id, 0, Size)).Data()[0]);
     }
 
     [Fact(DisplayName = "A refused write keeps its bytes, because its session may ask again")]
