@@ -40,7 +40,11 @@ public sealed class ExportHost : IAsyncLifetime
     {
         await using var client = await ConnectAsCProgramAsync();
         foreach (var checkpoint in (await client.ListAsync()).Where(checkpoint => !checkpoint.IsUnlinked))
-            await client.UnlinkAsync(checkpoint.Name);
+        {
+            // A checkpoint with the retention 0 ends by itself when the host notices that the last test's client has gone.
+            var failure = await Record.ExceptionAsync(async () => await client.UnlinkAsync(checkpoint.Name));
+            Assert.True(failure is null or CheckpointException { Status: AisStatus.NotExist }, $"{failure}");
+        }
     }
 
     /// <summary>With the rules of a B.1 program on <c>libSaCkpt.so.1</c>: names may be long, and an open compares the retention.</summary>
