@@ -16,14 +16,14 @@
 #define BOTH (SA_CKPT_CHECKPOINT_READ | SA_CKPT_CHECKPOINT_WRITE)
 
 /* TRY_AGAIN means that nothing was done. */
-#define CHECK(call)                                                  \
-    do {                                                             \
-        SaAisErrorT code_;                                           \
-        while ((code_ = (call)) == SA_AIS_ERR_TRY_AGAIN)             \
-            usleep(1000);                                            \
-        if (code_ != SA_AIS_OK) {                                    \
-            fprintf(stderr, "sweep: %s: error %d\n", #call, code_); \
-            exit(1);                                                 \
+#define CHECK(call)                                                       \
+    do {                                                                  \
+        SaAisErrorT code_;                                                \
+        while ((code_ = (call)) == SA_AIS_ERR_TRY_AGAIN)                  \
+            usleep(1000);                                                 \
+        if (code_ != SA_AIS_OK) {                                         \
+            (void)fprintf(stderr, "sweep: %s: error %d\n", #call, code_); \
+            exit(1);                                                      \
         }                                                            \
     } while (0)
 
@@ -53,12 +53,14 @@ static double now_ms(void) {
     return (double)now.tv_sec * 1e3 + (double)now.tv_nsec / 1e6;
 }
 
+/* NOLINTNEXTLINE(bugprone-easily-swappable-parameters): the order is that of the standard. */
 static void on_open(SaInvocationT invocation, SaCkptCheckpointHandleT handle, SaAisErrorT error) {
     (void)invocation, (void)error; /* The close of a failed open fails. */
     opened = handle;
     is_called_back = true;
 }
 
+/* NOLINTNEXTLINE(bugprone-easily-swappable-parameters): the order is that of the standard. */
 static void on_synchronize(SaInvocationT invocation, SaAisErrorT error) {
     (void)invocation;
     CHECK(error == SA_AIS_ERR_TRY_AGAIN ? SA_AIS_ERR_TIMEOUT : error);
@@ -314,7 +316,7 @@ static unsigned long repeat(const char *name, double milliseconds) {
 
 int main(int argc, char **argv) {
     if (argc != 6) {
-        fprintf(stderr, "usage: sweep PREFIX BYTES SECTIONS HANDLES SEED\n");
+        (void)fprintf(stderr, "usage: sweep PREFIX BYTES SECTIONS HANDLES SEED\n");
         return 2;
     }
     prefix = argv[1];
@@ -327,7 +329,7 @@ int main(int argc, char **argv) {
     CHECK(value != NULL && standby_handles != NULL ? SA_AIS_OK : SA_AIS_ERR_NO_MEMORY);
     for (size_t index = 0; index < bytes; index++)
         value[index] = (unsigned char)rand_r(&seed);
-    setvbuf(stdout, NULL, _IOLBF, 0);
+    (void)setvbuf(stdout, NULL, _IOLBF, 0);
     open_all();
     printf("ready\n");
 
