@@ -5,19 +5,19 @@ using Checkpoint.Transport.Threads;
 namespace Checkpoint.Actors.Views;
 
 /// <summary>
-/// Lets Akka.Cluster gossip as often as hocon/cluster.conf says only while the membership changes. Once all members agree it gossips
-/// once a second, because a round costs an idle host more than its heartbeats do. A host that learns of a change is fast again at once.
+/// Lets Akka gossip and retry as often as its settings say only while the membership changes. Once all members agree, its timers fire
+/// together every two seconds, because they cost an idle host more than all else. A host that learns of a change is fast again at once.
 /// </summary>
 internal sealed class GossipPace : ReceiveActor, IWithTimers
 {
-    private static readonly TimeSpan SlowInterval = TimeSpan.FromSeconds(1);
+    /// <summary>It stays well below the pause that the failure detector of DeathWatch accepts.</summary>
+    private static readonly TimeSpan SlowInterval = TimeSpan.FromSeconds(2);
 
     /// <summary>One change often follows another, as a restart has several.</summary>
     private static readonly TimeSpan CalmAfter = TimeSpan.FromSeconds(5);
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly CoalescingScheduler _scheduler;
-    private readonly ActorPath _daemon = Context.Self.Path.Root / "system" / "cluster" / "core" / "daemon";
 
     public GossipPace(CoalescingScheduler scheduler)
     {
@@ -34,11 +34,11 @@ internal sealed class GossipPace : ReceiveActor, IWithTimers
         _cluster.Subscribe(Self, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
     }
 
-    protected override void PostStop() => _scheduler.SlowDown(_daemon, TimeSpan.Zero);
+    protected override void PostStop() => _scheduler.SpeedUp();
 
     private void OnChange()
     {
-        _scheduler.SlowDown(_daemon, TimeSpan.Zero);
+        _scheduler.SpeedUp();
         Timers.StartPeriodicTimer(nameof(Look), new Look(), CalmAfter);
     }
 
@@ -49,9 +49,13 @@ internal sealed class GossipPace : ReceiveActor, IWithTimers
             && state.Members.All(member => member.Status == MemberStatus.Up && state.SeenBy.Contains(member.Address));
         if (!isCalm)
             return;
-        _scheduler.SlowDown(_daemon, SlowInterval);
+        _scheduler.SlowDown(CanWait, SlowInterval);
         Timers.Cancel(nameof(Look));
     }
+
+    /// <summary>The members' heartbeats keep their pace, because Akka's failure detector would take the pause for a failure.</summary>
+    private static bool CanWait(ActorPath actor) =>
+        actor.Elements is ["system", ..] or ["user", "ddataReplicator"] && actor.Name != "heartbeatSender";
 
     private sealed record Look;
 }

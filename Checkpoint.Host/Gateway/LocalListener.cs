@@ -30,6 +30,7 @@ internal sealed class LocalListener : IDisposable
     private readonly ManualResetEventSlim _stopping = new();
     private readonly SpareDescriptor _spare = new();
     private readonly Thread _thread;
+    private readonly Lock _fileGate = new();
     private SocketFile _file;
     private long _fileCheckedAt;
     private volatile Alarm? _alarm;
@@ -51,6 +52,8 @@ internal sealed class LocalListener : IDisposable
     public void Dispose()
     {
         _stopping.Set();
+        lock (_fileGate)
+            _file.Listener.Shutdown(SocketShutdown.Both); // This wakes the thread.
         _thread.Join();
         _stopping.Dispose();
         _file.Dispose();
@@ -62,15 +65,14 @@ internal sealed class LocalListener : IDisposable
         List<Socket> ready = [];
         while (!_stopping.IsSet)
         {
-            KeepFile();
             ready.Clear();
             ready.Add(_file.Listener);
             foreach (var stranger in _strangers)
                 ready.Add(stranger.Socket);
             try
             {
-                Socket.Select(ready, null, null, LookInterval);
-                if (ready.Contains(_file.Listener))
+                Socket.Select(ready, null, null, _strangers.Count > 0 ? LookInterval : FileInterval);
+                if (ready.Contains(_file.Listener) && !_stopping.IsSet)
                     Accept();
             }
             catch (SocketException e)
@@ -82,6 +84,7 @@ internal sealed class LocalListener : IDisposable
             }
 
             HearStrangers(ready);
+            KeepFile();
         }
 
         foreach (var stranger in _strangers)
@@ -94,7 +97,8 @@ internal sealed class LocalListener : IDisposable
         if (_clock.GetElapsedTime(_fileCheckedAt) < FileInterval)
             return;
         _fileCheckedAt = _clock.GetTimestamp();
-        _alarm = _file.IsInPlace ? null : MakeFileAgain();
+        lock (_fileGate)
+            _alarm = _file.IsInPlace ? null : MakeFileAgain();
     }
 
     /// <returns>Null if that has worked.</returns>

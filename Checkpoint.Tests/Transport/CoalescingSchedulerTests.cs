@@ -91,16 +91,15 @@ public sealed class CoalescingSchedulerTests : IDisposable
         using var told = new BlockingCollection<string>();
         var slow = new Receiver("slow", told);
         var interval = TimeSpan.FromMilliseconds(20);
-        _scheduler.SlowDown(slow.Path, TimeSpan.FromHours(1));
-        ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(TimeSpan.Zero, interval, slow, "tick", ActorRefs.NoSender);
-        Assert.Equal("slow", Take(told));
+        _scheduler.SlowDown(slow.Path.Equals, TimeSpan.FromHours(1));
+        ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(interval, interval, slow, "tick", ActorRefs.NoSender);
         using var others = new Cancelable(Actions);
         ((ITellScheduler)_scheduler).ScheduleTellRepeatedly(
             interval, interval, new Receiver("other", told), "tick", ActorRefs.NoSender, others);
         Assert.Equal(["other", "other", "other"], [Take(told), Take(told), Take(told)]);
         others.Cancel();
 
-        _scheduler.SlowDown(slow.Path, TimeSpan.Zero);
+        _scheduler.SpeedUp();
 
         Assert.Equal(["slow", "slow"], Enumerable.Repeat(told, int.MaxValue).Select(Take).SkipWhile(name => name == "other").Take(2));
         _scheduler.Dispose();

@@ -19,7 +19,7 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     private readonly object _gate = new();
     private readonly long _startedAt = Stopwatch.GetTimestamp();
     private readonly PriorityQueue<Entry, (TimeSpan DueAt, long Order)> _entries = new();
-    private (ActorPath? Receiver, TimeSpan IntervalMin) _slowed;
+    private (Func<ActorPath, bool> IsFor, TimeSpan Grid)? _slowed;
     private long _order;
     private bool _isOver;
 
@@ -37,18 +37,22 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     /// <inheritdoc/>
     protected override DateTimeOffset TimeNow => TimeProvider.System.GetUtcNow();
 
-    /// <summary>Messages that repeat for this actor come at most once in that time. Zero ends this, and they come at once.</summary>
-    public void SlowDown(ActorPath receiver, TimeSpan intervalMin)
+    /// <summary>Messages that repeat for these actors come only at multiples of that time, and thus all in one wake-up.</summary>
+    public void SlowDown(Func<ActorPath, bool> isFor, TimeSpan grid)
+    {
+        lock (_gate)
+            _slowed = (isFor, grid);
+    }
+
+    /// <summary>Ends <see cref="SlowDown"/>. Messages that it has held back come at once.</summary>
+    public void SpeedUp()
     {
         lock (_gate)
         {
-            _slowed = (receiver, intervalMin);
-            if (intervalMin > TimeSpan.Zero)
-                return;
-            foreach (var entry in _entries.UnorderedItems.Select(item => item.Element).Where(IsSlowed).ToList())
+            _slowed = null;
+            foreach (var (entry, _) in _entries.UnorderedItems.Where(item => item.Element.IsSlowed).ToList())
             {
                 _entries.Remove(entry, out _, out _);
-                entry.DueAt = MonotonicClock;
                 Enqueue(entry);
             }
         }
@@ -106,11 +110,10 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         }
     }
 
-    private bool IsSlowed(Entry entry) => entry.Receiver?.Equals(_slowed.Receiver) == true;
-
     private void Enqueue(Entry entry)
     {
-        _entries.Enqueue(entry, (RoundUp(entry.DueAt, entry.Grid), ++_order));
+        entry.IsSlowed = entry.Receiver is { } receiver && _slowed?.IsFor(receiver) == true;
+        _entries.Enqueue(entry, (RoundUp(entry.DueAt, entry.IsSlowed ? _slowed!.Value.Grid : entry.Grid), ++_order));
         if (_entries.Peek() == entry)
             Monitor.Pulse(_gate);
     }
@@ -129,7 +132,7 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
             {
                 if (_isOver)
                     return;
-                var next = entry.DueAt + (IsSlowed(entry) && _slowed.IntervalMin > interval ? _slowed.IntervalMin : interval);
+                var next = entry.DueAt + interval;
                 entry.DueAt = next < MonotonicClock ? MonotonicClock : next; // What was missed is not made up for.
                 Enqueue(entry);
             }
@@ -198,6 +201,8 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         public ActorPath? Receiver { get; init; }
 
         public TimeSpan DueAt { get; set; }
+
+        public bool IsSlowed { get; set; }
 
         public bool IsCancelled => _action is null;
 
