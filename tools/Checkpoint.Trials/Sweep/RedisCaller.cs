@@ -49,13 +49,13 @@ internal sealed class RedisCaller : IDisposable
     {
         var commands = _isPeer && step.Waits ? $"{step.Commands}; WAIT 2 0" : step.Commands;
         var choices = 0;
-        var variants = Enumerable.Range(0, Math.Max(1, Variants / step.Units))
+        var variants = Enumerable.Range(0, Math.Max(1, Variants / (step.Units ?? 1)))
             .Select(_ => Encode(commands, () => _setting.Choose(choices++)))
             .ToList();
         return SweepCall.Counting(name, step, number =>
         {
-            Send(variants[number % variants.Count]);
-            return new(step.Units);
+            var items = Send(variants[number % variants.Count]);
+            return new(step.Units ?? items);
         });
     }
 
@@ -74,8 +74,10 @@ internal sealed class RedisCaller : IDisposable
         string Expand(string word) => word == "{v}" ? _value : word.Replace("{n}", $"{choose()}").Replace('_', ' ');
     }
 
-    private void Send((byte[] Bytes, int Replies) step)
+    /// <returns>The number of items in the last array of the replies.</returns>
+    private int Send((byte[] Bytes, int Replies) step)
     {
+        var items = 0;
         _socket.Send(step.Bytes);
         for (var left = step.Replies; left > 0; left--)
         {
@@ -84,10 +86,17 @@ internal sealed class RedisCaller : IDisposable
                 throw new TrialException($"a Redis server has answered {line}");
             var count = line[0] is '*' or '$' ? int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture) : -1;
             if (line[0] == '*')
-                left += Math.Max(0, count);
+            {
+                items = Math.Max(0, count);
+                left += items;
+            }
             else if (count >= 0)
+            {
                 Skip(count + "\r\n".Length);
+            }
         }
+
+        return items;
     }
 
     private void Skip(int characters)

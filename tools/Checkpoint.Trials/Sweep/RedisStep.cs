@@ -14,10 +14,10 @@ internal sealed record RedisStep(string Commands, bool Waits)
     public static readonly RedisStep Wait = Writing("PING");
     public static readonly RedisStep CreateAndDelete = Writing("SET new {v}; WAIT 2 0; DEL new");
     public static readonly RedisStep Transaction = Writing("MULTI; SET key:{n} {v}; SET key:{n} {v}; EXEC");
-    public static readonly RedisStep Scan = Reading("SCAN 0 COUNT 100") with { Units = 100 };
+    public static readonly RedisStep Scan = Reading("SCAN 0 COUNT 1000") with { Units = null };
 
-    /// <summary>How many calls or items one step stands for.</summary>
-    public int Units { get; init; } = 1;
+    /// <summary>How many calls one step stands for; null for a listing, whose items count.</summary>
+    public int? Units { get; init; } = 1;
 
     public static RedisStep Reading(string commands) => new(commands, Waits: false);
 
