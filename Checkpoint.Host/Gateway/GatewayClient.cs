@@ -17,8 +17,8 @@ namespace Checkpoint.Host.Gateway;
 /// </summary>
 internal sealed partial class GatewayClient : IClientLink, IOutlet
 {
-    /// <summary>Frames gather up to so many bytes; a larger one is the writing thread's.</summary>
-    private const int DirectMaxBytes = 64 * 1024;
+    /// <summary>Frames gather up to so many bytes, which have room for a section of 64 KiB. A larger one is the writing thread's.</summary>
+    private const int DirectMaxBytes = 80 * 1024;
 
     /// <summary>Bytes that wait for a client before its requests are no longer read.</summary>
     private const long QueuedMaxBytes = 4 * 1024 * 1024;

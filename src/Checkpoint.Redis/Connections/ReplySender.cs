@@ -11,6 +11,9 @@ internal sealed class ReplySender
 {
     public const int ChunkBytes = 16 * 1024;
 
+    /// <summary>A long value gets larger chunks, because each is one call of the kernel and wakes the client.</summary>
+    private const int LargeChunkBytes = 4 * ChunkBytes;
+
     /// <summary>It keeps the bytes of a reply together. The event loop sends meanwhile, and needs only the other lock for that.</summary>
     private readonly Lock _writing = new();
 
@@ -107,12 +110,12 @@ internal sealed class ReplySender
         while (!bytes.IsEmpty)
         {
             using var held = _gate.EnterScope();
-            _chunk ??= ArrayPool<byte>.Shared.Rent(ChunkBytes);
-            var count = Math.Min(bytes.Length, ChunkBytes - _length);
+            _chunk ??= ArrayPool<byte>.Shared.Rent(bytes.Length > ChunkBytes ? LargeChunkBytes : ChunkBytes);
+            var count = Math.Min(bytes.Length, _chunk.Length - _length);
             bytes[..count].CopyTo(_chunk.AsSpan(_length));
             bytes = bytes[count..];
             _length += count;
-            if (_length == ChunkBytes)
+            if (_length == _chunk.Length)
                 EnqueueChunk();
         }
     }
@@ -126,7 +129,7 @@ internal sealed class ReplySender
     private Part TakeChunk()
     {
         var part = new Part(_chunk.AsMemory(0, _length), _chunk, Release: null);
-        _buffers.AddUnsent(ChunkBytes);
+        _buffers.AddUnsent(_chunk!.Length);
         _chunk = null;
         _length = 0;
         _isChunkFlushed = false;
@@ -150,14 +153,14 @@ internal sealed class ReplySender
         {
             await NotBefore;
 
-            // The caller may hold the lock, or be the event loop, and a large message can take long to encrypt.
-            if (part.Bytes.Length > ChunkBytes)
+            // The caller may hold the lock, or be the event loop, and a shared message can take long to encrypt.
+            if (part.Chunk is null)
                 await Task.Yield();
             try
             {
-                for (var at = 0; at < part.Bytes.Length && _stream.CanWrite; at += 4 * ChunkBytes)
+                for (var at = 0; at < part.Bytes.Length && _stream.CanWrite; at += LargeChunkBytes)
                 {
-                    await _stream.WriteAsync(part.Bytes.Slice(at, Math.Min(4 * ChunkBytes, part.Bytes.Length - at)));
+                    await _stream.WriteAsync(part.Bytes.Slice(at, Math.Min(LargeChunkBytes, part.Bytes.Length - at)));
                     ChunksSent++;
                 }
             }
@@ -190,7 +193,7 @@ internal sealed class ReplySender
         part.Release?.Invoke();
         if (part.Chunk is not { } chunk)
             return;
-        _buffers.AddUnsent(-ChunkBytes);
+        _buffers.AddUnsent(-chunk.Length);
         ArrayPool<byte>.Shared.Return(chunk);
     }
 
