@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Checkpoint.Transport.Connections;
 
@@ -50,6 +51,37 @@ public sealed class FrameConnectionTests
         Assert.Equal([null, null], await Task.WhenAll(running, reading).WaitAsync(Patience));
         Assert.Equal(Enumerable.Range(0, taken).Select(number => (byte)number), had.Select(frame => frame[0]));
         Assert.All(had, frame => Assert.Equal(100_000, frame.Length));
+    }
+
+    [Fact(DisplayName = "A connection that stays open keeps no large frame that it has sent")]
+    public async Task Keeps_no_frame()
+    {
+        var (left, right) = await ConnectedPair.OfAsync();
+        var sender = ConnectedPair.Plain(left);
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task[] runs = [sender.RunAsync(_ => { }), ConnectedPair.Plain(right).RunAsync(_ => arrived.SetResult())];
+
+        var frame = WriteNewFrame(sender);
+        await arrived.Task.WaitAsync(Patience);
+
+        // The sending thread may not have returned yet.
+        Assert.True(SpinWait.SpinUntil(IsCollected, Patience));
+        sender.Close();
+        await Task.WhenAll(runs).WaitAsync(Patience);
+
+        bool IsCollected()
+        {
+            GC.Collect();
+            return !frame.IsAlive;
+        }
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference WriteNewFrame(FrameConnection connection)
+        {
+            var bytes = new byte[20_000];
+            Assert.True(connection.TryWrite(bytes));
+            return new(bytes);
+        }
     }
 
     [Fact(DisplayName = "Garbage ends the connection with a reason; so does an end within a frame")]

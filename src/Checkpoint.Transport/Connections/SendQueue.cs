@@ -3,14 +3,13 @@ using System.Buffers.Binary;
 namespace Checkpoint.Transport.Connections;
 
 /// <summary>
-/// What waits to be sent on one connection, in order, and how it is gathered: small frames share a call of the system, a large one goes
-/// from where it lies. Any thread may add. A frame that comes alone is sent by the thread that brings it, which does not wait for the socket;
+/// What waits to be sent on one connection, in order, and how it is gathered: small frames share a call of the system, a large one takes
+/// several. Any thread may add. A frame that comes alone is sent by the thread that brings it, which does not wait for the socket;
 /// of a crowd the pool sends what has gathered meanwhile.
 /// </summary>
 internal sealed class SendQueue(Stream stream, long bytesMax, TimeProvider clock)
 {
     private const int GatherBytes = 64 * 1024;
-    private const int SmallBytes = GatherBytes / 4;
 
     /// <summary>Of the clock, 30 microseconds: of two frames that come closer than that, a third is likely to follow.</summary>
     private readonly long _aloneAfter = clock.TimestampFrequency * 30 / 1_000_000;
@@ -115,24 +114,27 @@ internal sealed class SendQueue(Stream stream, long bytesMax, TimeProvider clock
         return false;
     }
 
+    /// <summary>
+    /// A large frame is copied too, because a socket keeps the last buffer that it has sent. That frame would reach the old generation,
+    /// where no gap is large enough for it, and extend the heap.
+    /// </summary>
     private async ValueTask SendTakenAsync()
     {
         var filled = 0;
         while (_taken.TryDequeue(out var frame))
         {
-            if (filled + FrameCutter.HeaderBytes + Math.Min(frame.Length, SmallBytes) > GatherBytes)
+            if (filled + FrameCutter.HeaderBytes > GatherBytes)
                 filled = await FlushAsync(filled).ConfigureAwait(false);
             BinaryPrimitives.WriteInt32LittleEndian(_gathered.AsSpan(filled), frame.Length);
             filled += FrameCutter.HeaderBytes;
-            if (frame.Length <= SmallBytes)
+            while (!frame.IsEmpty)
             {
-                frame.CopyTo(_gathered.AsMemory(filled));
-                filled += frame.Length;
-            }
-            else
-            {
-                filled = await FlushAsync(filled).ConfigureAwait(false);
-                await WriteAsync(frame).ConfigureAwait(false);
+                if (filled == GatherBytes)
+                    filled = await FlushAsync(filled).ConfigureAwait(false);
+                var count = Math.Min(frame.Length, GatherBytes - filled);
+                frame[..count].CopyTo(_gathered.AsMemory(filled));
+                frame = frame[count..];
+                filled += count;
             }
         }
 
@@ -141,15 +143,9 @@ internal sealed class SendQueue(Stream stream, long bytesMax, TimeProvider clock
 
     private async ValueTask<int> FlushAsync(int filled)
     {
-        if (filled > 0)
-            await WriteAsync(_gathered.AsMemory(0, filled)).ConfigureAwait(false);
-        return 0;
-    }
-
-    private async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes)
-    {
-        await stream.WriteAsync(bytes, _stop).ConfigureAwait(false);
+        await stream.WriteAsync(_gathered.AsMemory(0, filled), _stop).ConfigureAwait(false);
         lock (_lock)
-            _bytes -= bytes.Length;
+            _bytes -= filled;
+        return 0;
     }
 }
