@@ -8,7 +8,9 @@ namespace Checkpoint.Protocol;
 /// <param name="reusesMemory">Large payloads lie in a <see cref="ReusedBuffer"/>, whose first holder is the taker.</param>
 public sealed class FrameParser(bool reusesMemory = false)
 {
-    private readonly byte[] _buffer = new byte[32 * 1024];
+    /// <summary>A host has it on the pinned heap, where the next connection can take its place, unlike in the old generation.</summary>
+    private readonly byte[] _buffer = GC.AllocateArray<byte>(32 * 1024, pinned: reusesMemory);
+
     private int _start;
     private int _end;
     private FrameType _type;

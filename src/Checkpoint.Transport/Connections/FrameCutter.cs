@@ -15,7 +15,9 @@ internal sealed class FrameCutter(int frameMaxBytes, Action<byte[]> frame)
 {
     public const int HeaderBytes = sizeof(int);
 
-    private readonly byte[] _buffer = new byte[64 * 1024];
+    /// <summary>It is on the pinned heap, where the next connection can take its place. In the old generation it could not.</summary>
+    private readonly byte[] _buffer = GC.AllocateArray<byte>(64 * 1024, pinned: true);
+
     private int _start;
     private int _end;
     private byte[]? _large;

@@ -14,7 +14,10 @@ internal sealed class SendQueue(Stream stream, long bytesMax, TimeProvider clock
     /// <summary>Of the clock, 30 microseconds: of two frames that come closer than that, a third is likely to follow.</summary>
     private readonly long _aloneAfter = clock.TimestampFrequency * 30 / 1_000_000;
     private readonly Lock _lock = new();
-    private readonly byte[] _gathered = new byte[GatherBytes];
+
+    /// <summary>It is on the pinned heap, where the next connection can take its place. In the old generation it could not.</summary>
+    private readonly byte[] _gathered = GC.AllocateArray<byte>(GatherBytes, pinned: true);
+
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Queue<ReadOnlyMemory<byte>> _frames = new();
     private Queue<ReadOnlyMemory<byte>> _taken = new();

@@ -11,7 +11,9 @@ namespace Checkpoint.Transport.Links;
 /// </summary>
 internal sealed class TlsInput(Socket socket, Stream tls, FrameCutter cutter) : IValueTaskSource<int>
 {
-    private readonly byte[] _buffer = new byte[64 * 1024];
+    /// <summary>It is on the pinned heap, where the next connection can take its place. In the old generation it could not.</summary>
+    private readonly byte[] _buffer = GC.AllocateArray<byte>(64 * 1024, pinned: true);
+
     private ManualResetValueTaskSourceCore<int> _wait;
     private ReadOnlyMemory<byte> _received;
     private Memory<byte> _wanted;
