@@ -50,11 +50,12 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         lock (_gate)
         {
             _slowed = null;
-            foreach (var (entry, _) in _entries.UnorderedItems.Where(item => item.Element.IsSlowed).ToList())
-            {
-                _entries.Remove(entry, out _, out _);
+
+            // Each removal would search the whole queue, which can hold thousands of timers.
+            var queued = _entries.UnorderedItems.OrderBy(item => item.Priority).ToList();
+            _entries.Clear();
+            foreach (var (entry, _) in queued)
                 Enqueue(entry);
-            }
         }
     }
 
@@ -112,8 +113,8 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     private void Enqueue(Entry entry)
     {
-        entry.IsSlowed = entry.Receiver is { } receiver && _slowed?.IsFor(receiver) == true;
-        _entries.Enqueue(entry, (RoundUp(entry.DueAt, entry.IsSlowed ? _slowed!.Value.Grid : entry.Grid), ++_order));
+        var isSlowed = entry.Receiver is { } receiver && _slowed?.IsFor(receiver) == true;
+        _entries.Enqueue(entry, (RoundUp(entry.DueAt, isSlowed ? _slowed!.Value.Grid : entry.Grid), ++_order));
         if (_entries.Peek() == entry)
             Monitor.Pulse(_gate);
     }
@@ -201,8 +202,6 @@ public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         public ActorPath? Receiver { get; init; }
 
         public TimeSpan DueAt { get; set; }
-
-        public bool IsSlowed { get; set; }
 
         public bool IsCancelled => _action is null;
 
