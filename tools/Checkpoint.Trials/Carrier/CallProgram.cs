@@ -3,8 +3,8 @@ namespace Checkpoint.Trials.Carrier;
 /// <summary>A running program that takes commands as <c>calls.h</c> describes. Disposing of this kills it.</summary>
 public abstract class CallProgram(TrialHost node) : IDisposable
 {
-    /// <summary>The first read of a large checkpoint takes minutes on a busy machine.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    /// <summary>The first read of a large checkpoint takes over ten minutes where the actives keep all cores busy.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
 
     private ChildProgram? _program;
 
