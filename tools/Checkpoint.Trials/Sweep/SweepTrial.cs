@@ -30,9 +30,10 @@ public sealed class SweepTrial(TrialOptions options) : RedisTrial(options)
         _redis = Own(await RedisServers.StartAsync(Options.Program("redis-server"), $"{Site.Directory}/redis", Cancel, syncs: "everysec"));
         _table = new SweepReport(_scales);
 
-        // A later sample replaces that of the warm-up. A restart makes a host cold, so it comes last.
+        // A later sample replaces that of the warm-up. The first scale follows the others, so that colder code cannot hide their growth.
+        // A restart makes a host cold, so it comes last.
         var warmUp = Enumerable.Repeat(_scales[0], Options.Number("warm"));
-        foreach (var scale in warmUp.Concat(_scales))
+        foreach (var scale in warmUp.Concat(_scales.Skip(1)).Append(_scales[0]))
             await StepAsync(scale.Name, () => SweepAsync(scale, _interfaces.Except(["restart"])));
         foreach (var scale in _interfaces.Contains("restart") ? _scales : [])
             await StepAsync(scale.Name, () => SweepAsync(scale, ["restart"]));
