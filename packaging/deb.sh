@@ -62,6 +62,8 @@ put_page() { # file [installed-name]
   local page=usr/share/doc/checkpointd/${2:-${1##*/}}
   put "$1" "$page"
   sed -E -i \
+    -e '/^!\[/d' \
+    -e 's#\]\(LICENSE\)#](copyright)#' \
     -e 's#\]\((\.\./|docs/)+#](#g' \
     -e 's#\]\(packaging/helm/checkpoint/README\.md#](KUBERNETES.md#g' \
     -e 's#\]\(hocon/(checkpoint\.reference\.conf)#](\1#g' \
@@ -148,7 +150,7 @@ put hocon/checkpoint.reference.conf usr/share/doc/checkpointd/checkpoint.referen
 for file in hocon/node-production.conf packaging/{relay,mirror}.conf packaging/container/laptop.conf packaging/etcd.env packaging/prometheus-alerts.yml packaging/grafana-dashboard.json; do
   put "$file" "usr/share/doc/checkpointd/examples/${file##*/}"
 done
-for file in CHANGELOG.md SECURITY.md docs/*.md; do
+for file in README.md CHANGELOG.md SECURITY.md docs/*.md; do
   put_page "$file"
 done
 put_page packaging/helm/checkpoint/README.md KUBERNETES.md
@@ -205,6 +207,5 @@ rmdir "$tree.development"
 documents=usr/share/doc/libsackpt-dev
 mkdir -p "$tree/$documents/examples"
 cp -r samples/c/. "$tree/$documents/examples"
-mv "$tree/$documents/examples/README.md" "$tree/$documents"
 rm "$tree/$documents/examples/build.sh" # For a checkout.
 build libsackpt-dev

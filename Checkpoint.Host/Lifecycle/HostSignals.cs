@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Checkpoint.Host.Lifecycle;
 
 /// <summary>
-/// Every signal that a process can handle, from the first line of Main to its end; docs/FAILURES.md has the table. What is not an order to a
+/// Every signal that a process can handle, from the first line of Main to its end. What is not an order to a
 /// host must not end it or stop it, so the rest is ignored.
 /// </summary>
 public static class HostSignals

@@ -85,7 +85,7 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
         var metadata = isOnlyHost || required?.Host.Address == self.Address ? found with { Node = node } : found;
         if (StoreRules.Refusal(_opened.Contents, newest) is { } refusal)
             throw Refuse($"does not belong to this journal: {refusal}. Check that checkpoint.journal names the right one, and that its disk "
-                + "is mounted. Only if it is lost for good, see \"Start a new cluster from the stores\" in DURABILITY.md");
+                + "is mounted. Only if it is lost for good, see \"Start a new cluster from the stores\" in TROUBLESHOOTING.md");
         if (metadata.Node != node && required is not null && !await checks.IsClusterRunningAsync())
             throw Refuse($"is that of {found.Node} at {required.Host.Address}, and the restore needs it. Start with checkpoint.node-name = "
                 + $"{found.Node}; the name can change at a later start. If this is a copy, start {found.Node} first");

@@ -18,20 +18,6 @@ public sealed partial class DocumentationTests
         Assert.Equal(codes.Order(), ExitCodeRow().Matches(Text).Select(match => int.Parse(match.Groups[1].Value)).Order());
     }
 
-    [Fact(DisplayName = "docs/CLI.md has a heading for every command and names every option of its own")]
-    public void Commands()
-    {
-        var terminal = new Terminal(Stream.Null, TextWriter.Null, Stream.Null, false, false, _ => null, TimeProvider.System);
-        var root = new CommandTree(terminal).Root;
-
-        Assert.Equal(root.Subcommands.Select(command => command.Name), Heading().Matches(Text).Select(match => match.Groups[1].Value));
-        foreach (var option in root.Subcommands.SelectMany(command => command.Options).Where(option => option.Name != "--help"))
-            Assert.True(Text.Contains(option.Name, StringComparison.Ordinal), $"{option.Name} is not documented");
-    }
-
     [GeneratedRegex(@"^\| (\d+) \|", RegexOptions.Multiline)]
     private static partial Regex ExitCodeRow();
-
-    [GeneratedRegex("^### `([a-z]+)", RegexOptions.Multiline)]
-    private static partial Regex Heading();
 }

@@ -17,12 +17,13 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         await using var cluster = HostCluster.Of(2);
         await cluster.StartAllAsync();
         project.Socket = cluster.SocketPath(0);
-        project.Add("hello", Program("README.md"), ["Checkpoint.Client"]);
-        project.Add("embedded", Program("src/Checkpoint.Hosting/README.md"), ["Checkpoint.Hosting"]);
+        project.Add("pair", Program("README.md"), ["Checkpoint.Client"]); // It never ends, so it is only built.
+        project.Add("hello", Program("docs/GETTING-STARTED.md"), ["Checkpoint.Client"]);
+        project.Add("embedded", Program("docs/PACKAGES.md", "An embedded host"), ["Checkpoint.Hosting"]);
 
         await project.PackAsync();
         Assert.Equal([$"[{OutsideProject.Version}]"], project.OwnRanges().Distinct());
-        await project.BuildAsync(["hello", "embedded"]);
+        await project.BuildAsync(["pair", "hello", "embedded"]);
         foreach (var seconds in new[] { 10, 20 })
             Assert.Equal($"Alice has talked for {seconds} s\n", await project.StartAsync("hello"));
 
@@ -35,21 +36,17 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         Assert.Equal("Alice\n", await project.StartAsync("embedded"));
     }
 
-    [Fact(DisplayName = "The client page's programs for conditional writes, transactions and tracking build without a warning; a second run of the first two finds its condition false")]
+    [Fact(DisplayName = "The client page's transaction builds without a warning, and a second run finds its condition false")]
     [Trait("Category", "Release")]
     [Trait("Runs", "Alone")] // Its programs have the default times.
     public async Task Examples_of_the_client_page()
     {
-        project.Add("conditional", ClientExample("Conditional writes"), ["Checkpoint.Client"]);
-        project.Add("transaction", ClientExample("Transactions"), ["Checkpoint.Client"]);
-        project.Add("tracking", ClientExample("Tracking changes"), ["Checkpoint.Client"]); // It never ends, so it is only built.
+        project.Add("transaction", Program("Checkpoint.Client/README.md", "Transactions"), ["Checkpoint.Client"]);
         await project.PackAsync();
-        await project.BuildAsync("conditional", "transaction", "tracking");
+        await project.BuildAsync("transaction");
 
         await using var host = await TestTimes.StartHostAsync();
         project.Socket = host.SocketPath;
-        Assert.Equal("12A is booked for Alice\n", await project.StartAsync("conditional"));
-        Assert.Equal("12A is taken\n", await project.StartAsync("conditional"));
         Assert.Equal("order 17 is paid\n", await project.StartAsync("transaction"));
         Assert.Equal("nothing was changed\n", await project.StartAsync("transaction"));
     }
@@ -74,33 +71,22 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
         Assert.Equal("", string.Join('\n', Consumer.All.SelectMany(consumer => PackageLeaks.Of(project, consumer.Name)).Distinct()));
     }
 
-    [Fact(DisplayName = "The README's .NET program is samples/Hello, and so is that of the package's page")]
-    public void Program_is_the_sample()
-    {
-        Assert.Equal(Repository.Read("samples/Hello/Program.cs"), Program("README.md"));
-        Assert.Equal(Repository.Read("samples/Hello/Program.cs"), Program("Checkpoint.Client/README.md"));
-    }
+    [Fact(DisplayName = "The .NET program of Getting started is samples/Hello")]
+    public void Program_is_the_sample() => Assert.Equal(Repository.Read("samples/Hello/Program.cs"), Program("docs/GETTING-STARTED.md"));
 
-    [Fact(DisplayName = "The README's active and standby is the actor of samples/Charging")]
-    public void Pair_is_the_sample()
-    {
-        var shown = Block().Match(Repository.Read("README.md").Split("\n### An active and a hot standby\n")[1]).Groups["code"].Value;
-
-        Assert.StartsWith("internal sealed class Charger", shown, StringComparison.Ordinal);
-        Assert.EndsWith(shown, Repository.Read("samples/Charging/Charger.cs"), StringComparison.Ordinal);
-    }
-
-    [Fact(DisplayName = "The README's lines of C are those of samples/c/hello.c")]
+    [Fact(DisplayName = "The lines of C in Getting started are those of samples/c/hello.c")]
     public void Lines_of_C()
     {
-        const string last = "DO(saCkptCheckpointWrite(call, &content, 1, NULL));\n";
-        var sample = Repository.Read("samples/c/hello.c");
-        Assert.Contains(sample[sample.IndexOf("    uint32_t seconds", StringComparison.Ordinal)..(sample.IndexOf(last, StringComparison.Ordinal) + last.Length)], Repository.Read("README.md"));
+        var shown = Repository.Read("docs/GETTING-STARTED.md").Split("```c\n")[1].Split("```")[0];
+
+        Assert.Contains(shown, Repository.Read("samples/c/hello.c"), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "What the page of Checkpoint.Caching prints is how samples/SessionServer begins")]
-    public void Session_program_is_the_sample() =>
-        Assert.StartsWith(Program("src/Checkpoint.Caching/README.md"), Repository.Read("samples/SessionServer/Program.cs"), StringComparison.Ordinal);
+    public void Session_program_is_the_sample() => Assert.StartsWith(
+        Program("docs/PACKAGES.md", "ASP.NET Core sessions and caches"),
+        Repository.Read("samples/SessionServer/Program.cs"),
+        StringComparison.Ordinal);
 
     [Theory(DisplayName = "No central pin stands in for a version that a package's users get from elsewhere")]
     [InlineData("Checkpoint.Client")]
@@ -117,8 +103,8 @@ public sealed partial class ReadmeSpecs(OutsideProject project) : IClassFixture<
 
     private static string Program(string page) => Block().Matches(Repository.Read(page))[0].Groups["code"].Value;
 
-    private static string ClientExample(string heading) =>
-        Block().Matches(Repository.Read("Checkpoint.Client/README.md").Split($"\n## {heading}\n")[1])[0].Groups["code"].Value;
+    private static string Program(string page, string heading) =>
+        Block().Match(Repository.Read(page).Split($"\n## {heading}\n")[1]).Groups["code"].Value;
 
     [GeneratedRegex("```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Block();

@@ -4,7 +4,7 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Packaging;
 
-/// <summary>The resource agents, without Pacemaker: what it asks for before anything is there. docs/FROM-LINUX-HA.md says what was tried with it.</summary>
+/// <summary>The resource agents, without Pacemaker: what it asks for before anything is there.</summary>
 public sealed class PacemakerTests
 {
     [Theory(DisplayName = "An agent describes itself without Pacemaker, its tools or a name, and has the actions that it names")]

@@ -5,7 +5,7 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Processes;
 
-/// <summary>What each signal does to a real host; the table is in docs/FAILURES.md.</summary>
+/// <summary>What each signal does to a real host.</summary>
 [Trait("Category", "Long")]
 public sealed class SignalProcessSpecs(SignalledHost fixture) : IClassFixture<SignalledHost>
 {

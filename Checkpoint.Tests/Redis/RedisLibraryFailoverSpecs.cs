@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.RegularExpressions;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Native;
 using Checkpoint.Tests.Processes;
@@ -9,7 +8,7 @@ using Xunit.Abstractions;
 namespace Checkpoint.Tests.Redis;
 
 /// <summary>
-/// The libraries under "Failover" in REDIS.md, set up by the text of that page. Everything runs in namespaces of its own, where the
+/// The libraries under "Failover" in REDIS.md, set up as that page says. Everything runs in namespaces of its own, where the
 /// manual's host names and port exist, and where a firewall can cut a host off from its peers and its journal.
 /// </summary>
 [Trait("Category", "Long")]
@@ -73,10 +72,6 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
 
     private static long Now() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>The block of code that follows the library's name in the manual.</summary>
-    private static string ExampleOf(string library) =>
-        Regex.Match(Repository.Read("docs/REDIS.md"), $"\n\\*\\*{library}\\*\\*.*?```\\w+\n(.*?)\n```", RegexOptions.Singleline).Groups[1].Value;
-
     private static async Task<string> RunAsync(string[] command)
     {
         var run = await NativeRun.OfAsync(command[0], command[1..], socket: "", HostUnderTest.Patience);
@@ -87,7 +82,7 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
     private async Task WritesAgainAsync(Func<HostUnderTest, Task> fault)
     {
         var first = await StartClusterAsync();
-        var libraries = await StartLibrariesAsync();
+        var libraries = StartLibraries();
         var info = await RunAsync(
         [
             .. _inside, "redis-cli", "--tls", "--cacert", "authority.pem", "-h", Names[0], "--user", "shop", "--pass", RedisCluster.Password,
@@ -157,16 +152,19 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
         $"checkpoint.redis.certificate={Folder}/tls/{Names[index]}.pem",
         $"checkpoint.redis.key={Folder}/tls/{Names[index]}.key");
 
-    private async Task<Dictionary<string, ProcessLines>> StartLibrariesAsync()
+    private Dictionary<string, ProcessLines> StartLibraries()
     {
         var programs = Repository.PathOf("Checkpoint.Tests/Redis/Libraries");
-        await File.WriteAllTextAsync($"{Folder}/redis-py.py", ExampleOf("redis-py"));
-        await File.WriteAllTextAsync($"{Folder}/node-redis.mjs", ExampleOf("node-redis"));
-        await File.WriteAllTextAsync($"{Folder}/ioredis.mjs", ExampleOf("ioredis"));
-        var configuration = ExampleOf("StackExchange.Redis").Replace("PASSWORD", RedisCluster.Password);
+
+        // Node.js looks for the libraries beside the sample.
+        foreach (var sample in Directory.GetFiles(Repository.PathOf("samples/sentinel")))
+            File.Copy(sample, $"{Folder}/{Path.GetFileName(sample)}");
+        var configuration = File.ReadLines(Repository.PathOf("docs/REDIS.md"))
+            .Single(line => line.StartsWith(Names[0], StringComparison.Ordinal))
+            .Replace("PASSWORD", RedisCluster.Password);
         return new()
         {
-            ["redis-py"] = Start([.. _inside, "/usr/bin/python3", $"{programs}/failover.py", "redis-py.py"]),
+            ["redis-py"] = Start([.. _inside, "/usr/bin/python3", $"{programs}/failover.py", "redis_py.py"]),
             ["node-redis"] = Start([.. _inside, "node", $"{programs}/failover.mjs", $"{Folder}/node-redis.mjs"]),
             ["ioredis"] = Start([.. _inside, "node", $"{programs}/failover.mjs", $"{Folder}/ioredis.mjs"]),
             ["StackExchange.Redis"] = Start(

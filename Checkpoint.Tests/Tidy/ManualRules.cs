@@ -1,8 +1,10 @@
+using System.Text.RegularExpressions;
+
 namespace Checkpoint.Tests.Tidy;
 
 /// <summary>The manual refers only to what exists.</summary>
 [Trait("Category", "Long")]
-public sealed class ManualRules
+public sealed partial class ManualRules
 {
     private const string ForeignNames = "Checkpoint.Tests/Tidy/foreign-names.txt";
 
@@ -13,10 +15,29 @@ public sealed class ManualRules
     [Fact(DisplayName = "Every link of the manual leads to a file, and to a heading where it names one")]
     public void Links() => AssertNone("Broken links", Pages.SelectMany(page => Broken(page.Value), (page, link) => $"{page.Key}: {link}"));
 
-    [Fact(DisplayName = "The index links to every page of docs/")]
-    public void Index() => Assert.Empty(Pages.Keys
-        .Where(page => page.StartsWith("docs/", StringComparison.Ordinal))
-        .Except(["docs/README.md", .. Pages["docs/README.md"].Links.Select(link => link.File)]));
+    [Fact(DisplayName = "Every page is within two clicks of the README")]
+    public void Index()
+    {
+        var linked = LinkedFrom("README.md").ToList();
+
+        Assert.Empty(Pages.Keys.Except(["README.md", .. linked, .. linked.SelectMany(LinkedFrom)]));
+
+        static IEnumerable<string> LinkedFrom(string page) => Pages[page].Links.Select(link => link.File).Where(Pages.ContainsKey);
+    }
+
+    [Fact(DisplayName = "Every page that a message, an alert, a setting or a comment names exists")]
+    public void Named_pages()
+    {
+        var names = Pages.Keys.Select(Path.GetFileName).Append("KUBERNETES.md").ToHashSet();
+        var missing =
+            from file in Repository.Files.Except(Pages.Keys)
+            where !file.StartsWith("Checkpoint.Tests/", StringComparison.Ordinal)
+            from page in PageName().Matches(Repository.Read(file))
+            where !names.Contains(page.Value)
+            select $"{file}: {page.Value}";
+
+        AssertNone("Pages that do not exist", missing);
+    }
 
     [Fact(DisplayName = "Every file, type, member and configuration key that the manual names is in the repository")]
     public void Names()
@@ -60,4 +81,7 @@ public sealed class ManualRules
         var list = string.Join('\n', faults);
         Assert.True(list is "", $"{what}:\n{list}");
     }
+
+    [GeneratedRegex(@"\b[A-Z][A-Z-]*\.md\b")]
+    private static partial Regex PageName();
 }

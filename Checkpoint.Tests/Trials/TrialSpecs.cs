@@ -168,7 +168,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     public Task Restore() => RunAsync("run.sh restore --sections 1000 --minutes 0", "ok: 1000 sections: .* 0 wrong");
 
     [NeedsFact(
-        Root, "nutcracker", "redis-cli", "curl", "jq", DisplayName = "several-clusters.sh runs the page, and three clusters hold more")]
+        Root, "nutcracker", "redis-cli", "curl", "jq", DisplayName = "several-clusters.sh runs the sample, and three clusters hold more")]
     [Trait("Category", "Release")]
     [Trait("Runs", "Alone")] // It makes 20,000 calls one after another, and each would wait for a core.
     public Task Several_clusters() => RunAsync("several-clusters.sh --seed 1", @"ok: one cluster holds \d+ accounts");

@@ -85,7 +85,7 @@ public sealed class AppModelTests : IDisposable
     [Fact(DisplayName = "The package's page shows lines of the sample")]
     public void Page()
     {
-        var shown = Repository.Read("src/Checkpoint.AspireHosting/README.md").Split("```")[1].Split('\n').Skip(1);
+        var shown = Repository.Read("docs/PACKAGES.md").Split("\n## Aspire\n")[1].Split("```")[1].Split('\n').Skip(1);
 
         Assert.Empty(shown.Except(Repository.Read("samples/Aspire/AppHost/Program.cs").Split('\n')));
     }

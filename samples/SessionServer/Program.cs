@@ -17,7 +17,7 @@ app.Use(async (http, next) =>
     var session = http.Session;
     await session.LoadAsync();
 
-    // Before the answer: by itself a session is saved behind it, and a server may die between the two.
+    // Save before the response. ASP.NET Core would save afterwards, and a crash in between would lose the change.
     http.Response.OnStarting(() => session.CommitAsync());
     await next(http);
 });

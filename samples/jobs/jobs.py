@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A queue of 10,000 jobs survives the death of its primary. See README.md.
+"""A queue of 10,000 jobs survives the death of its primary. See samples/README.md.
 
 usage: jobs.py [COMMAND...]    the command that starts the hosts, if it is not "checkpoint serve"
 """
@@ -84,7 +84,7 @@ def demonstrate(url: urllib.parse.SplitResult, data: pathlib.Path) -> None:
 def main() -> None:
     serve = sys.argv[1:] or ["checkpoint", "serve"]
     if shutil.which(serve[0]) is None:
-        sys.exit(f"{serve[0]} is not installed; see README.md")
+        sys.exit(f"{serve[0]} is not installed; see samples/README.md")
     folder = pathlib.Path(tempfile.mkdtemp(prefix="jobs-"))
     command = [*serve, "--hosts", str(HOSTS), "--redis", "--json", "--data", str(folder / "data")]
     with (folder / "serve.log").open("w") as log, subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log) as hosts:

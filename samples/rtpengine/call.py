@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A telephone call survives the death of its media relay and of a host. See README.md.
+"""A telephone call survives the death of its media relay and of a host. See samples/README.md.
 
 usage: call.py [COMMAND...]    the command that starts the hosts, if it is not "checkpoint serve"
 """
@@ -140,7 +140,7 @@ def main() -> None:
     serve = sys.argv[1:] or ["checkpoint", "serve"]
     for program in (serve[0], "rtpengine"):
         if shutil.which(program) is None:
-            sys.exit(f"{program} is not installed; see README.md")
+            sys.exit(f"{program} is not installed; see samples/README.md")
     folder = pathlib.Path(tempfile.mkdtemp(prefix="call-"))
     try:
         with contextlib.ExitStack() as cleanup:

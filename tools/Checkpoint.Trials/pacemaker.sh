@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Pacemaker moves a program whose state is in a checkpoint, as docs/FROM-LINUX-HA.md says: three machines with systemd, Corosync and Pacemaker, made of
+# Pacemaker moves a program whose state is in a checkpoint, as docs/FROM-OPENSAF.md says: three machines with systemd, Corosync
+# and Pacemaker, made of
 # namespaces, on a network of their own. ocf-tester tries both resource agents; then the program is killed, a host, another one whose journal is away, and the
 # machine of the program loses its power.
 # usage: tools/Checkpoint.Trials/pacemaker.sh [--folder FOLDER] [--packages FOLDER] [--keep]     (some minutes; root; debootstrap, systemd-container and postgresql installed)
@@ -12,7 +13,7 @@
 folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"
 . tools/Checkpoint.Trials/lib/debian.bash
-page=docs/FROM-LINUX-HA.md
+page=docs/FROM-OPENSAF.md
 network=ckpt-pacemaker
 postgresql=$(compgen -G '/usr/lib/postgresql/*/bin' | tail -1) || { echo "$trial.sh: apt-get install postgresql" >&2; exit 2; }
 journal=$(mktemp -d)

@@ -84,8 +84,8 @@ check "who is in the group may use it, others may not" "useradd -m anna; useradd
 check "bash completes" "source /usr/share/bash-completion/completions/checkpoint; complete -p checkpoint"
 check "the man page has the commands" "zcat /usr/share/man/man1/checkpoint.1.gz | grep -F '.SS \"put NAME SECTION'"
 
-echo "== a C program, by the page of libsackpt-dev"
-sed -n '/^```console$/,/^```$/p' "$machine/usr/share/doc/libsackpt-dev/README.md" >"$run/page"
+echo "== a C program, by the manual"
+sed -n '/^```console$/,/^```$/p' "$machine/usr/share/doc/checkpointd/C.md" >"$run/page"
 check "its commands print what it shows" "cat >/srv/steps <<'END'
 $(sed -n 's/^\$ //p' "$run/page")
 END

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/SEVERAL-CLUSTERS.md in a network namespace of its own. Then it starts Accounts with wrong lists, loses a
+# Runs samples/several-clusters.bash in a network namespace of its own. Then it starts Accounts with wrong lists, loses a
 # cluster, kills the primary of a cluster of three hosts under deposits, and fills one cluster and three with accounts and Redis keys.
 # usage: tools/Checkpoint.Trials/several-clusters.sh     (some 4 minutes; root, iproute2, curl, jq, redis-tools, nutcracker, gcc)
 # Exit code 0 when nothing is lost, and three clusters hold at least 2.5 times as much as one. It writes to .run/several-clusters.
-# shellcheck disable=SC2154 # The page's commands set a, b, c and bank.
+# shellcheck disable=SC2154 # The sample sets a, b, c and bank.
 . "$(dirname "${BASH_SOURCE[0]}")/lib/common.bash"
 read_options "" "" "$@"
 need "iproute2 curl jq redis-tools nutcracker" ip curl jq redis-cli /usr/sbin/nutcracker
 need_root "a network namespace"
 
-# The page names fixed ports, and its processes must end with the trial.
+# The sample names fixed ports, and its processes must end with the trial.
 if [ -z "${CHECKPOINT_TRIAL_INSIDE-}" ]; then
   prepare checkpointd checkpoint
   env DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 \
@@ -78,14 +78,14 @@ kill_cluster() {
   kill -KILL "$(awk '/^PPid:/ { print $2 }' "/proc/$host/status")" "$host"
 }
 
-run_page() {
+run_sample() {
   # The sample is built already, and the namespace reaches no package registry.
-  # shellcheck disable=SC1090,SC2016
-  . <(sed -n '/^```sh$/,/^```$/p' docs/SEVERAL-CLUSTERS.md | grep -v '^```\|^dotnet build') >~/page.log
+  # shellcheck disable=SC1090
+  . <(grep -v '^dotnet build' samples/several-clusters.bash) >~/sample.log
   has_all_accounts 150 || wrong "the move has lost deposits"
-  grep -q 'has talked for 10 s' ~/page.log || wrong "the C program has not run"
+  grep -q 'has talked for 10 s' ~/sample.log || wrong "the C program has not run"
   at b show safCkpt=call >/dev/null
-  echo "ok: the page's commands have run"
+  echo "ok: the sample has run"
 }
 
 refuse_list() {
@@ -189,7 +189,7 @@ fill_clusters() {
   echo "ok: Accounts starts at full hosts"
 }
 
-run_page
+run_sample
 try_wrong_lists
 lose_cluster
 kill_primary

@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
-# docs/THREE-MACHINES.md and docs/RECOVERY.md, tried out: their commands run in order, each on the machine that its prompt names, and what they print
+# Tries out THREE-MACHINES.md, TROUBLESHOOTING.md and DURABILITY.md of docs/.
+# Their commands run in order, each on the machine that its prompt names, and what they print
 # is compared with what the page shows. A comment "<!-- trial: COMMAND -->" in a page causes a failure, or repeats a section. Meanwhile a witness
-# writes through each host, for the second page at the level fsync; at each heading it checks its history, and that "status" agreed with what it saw.
+# writes through each host, after the first page at the level fsync; at each heading it checks its history, and that "status"
+# agreed with what it saw.
 # A machine is a Debian 12 with systemd, SSH and the installed packages, which boots in namespaces on a bridge.
 # usage: tools/Checkpoint.Trials/three-machines.sh [--folder FOLDER] [--packages FOLDER] [--until WORDS] [--replace N] [--mirror] [--from FOLDER] [--keep]
 #   (some 10 minutes; root; debootstrap and systemd-container installed)
@@ -157,14 +159,14 @@ tell_witness() { # a command of Procedures/Witness.cs
 }
 
 run_section() { # heading, a script of sed that adapts the section
-  run_page <(sed -n "/^## $1\$/,/^## /{/^## \|^<!--/!p}" docs/{THREE-MACHINES,RECOVERY,MIRROR}.md | sed "$2")
+  run_page <(sed -n "/^## $1\$/,/^## /{/^## \|^<!--/!p}" docs/{THREE-MACHINES,TROUBLESHOOTING,MIRROR}.md | sed "$2")
 }
 
 bring_back() { # machines
   local name
   for name in "$@"; do
     power_on "$name"
-    run_section "Replace a machine" "s/ckpt-c/$name/g; /--expect\|^remove etcd/d"
+    run_section "Replace a machine" "s/ckpt-c/$name/g; /--expect/d"
   done
   run_step ckpt-a "checkpoint status --expect 3"
 }
@@ -334,7 +336,8 @@ if [ -z "$until$mirror$from" ]; then
   echo "ckpt-a counted to $said, ckpt-b went on with $next"
   ((next == said + 1 || next == said + 2)) || faults=$((faults + 1))
   use_fsync
-  run_page docs/RECOVERY.md
+  run_page docs/TROUBLESHOOTING.md
+  run_page docs/DURABILITY.md
   tell_witness check
 fi
 for ((; replace > 0; replace--)); do
@@ -345,7 +348,7 @@ for ((; replace > 0; replace--)); do
   run_step ckpt-c "etcdctl put theirs 1 && checkpoint cluster install *.bundle 2>&1 | grep 'holds data of others'"
   run_step ckpt-c "etcdctl del theirs && checkpoint cluster install *.bundle --dry-run && [ \$(ls /etc/checkpoint) = node.conf ]"
   run_step ckpt-c "exec 3< <(exec checkpoint cluster install *.bundle); head -n $((1 + RANDOM % 17)) <&3; kill -KILL \$!"
-  run_section "Replace a machine" '/^admin\|^remove etcd/d'
+  run_section "Replace a machine" '/^admin/d'
   [ -z "${witness_PID-}" ] || tell_witness check
 done
 if [ -n "$keep" ]; then

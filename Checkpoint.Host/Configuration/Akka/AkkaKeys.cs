@@ -73,6 +73,6 @@ internal static class AkkaKeys
                 return advice;
         }
 
-        return $"a host takes only the keys of Akka that CONFIGURATION.md lists{NearestNames.Hint(key, Settable)}";
+        return $"a host takes only the keys of Akka that LIMITS.md lists{NearestNames.Hint(key, Settable)}";
     }
 }

@@ -15,7 +15,7 @@ public static class EtcdHealth
                 Alarm.JournalWithoutQuorum,
                 $"etcd has no quorum, or cannot be reached: {missing}. No failover is possible",
                 "start a majority of its members, and check the network, checkpoint.journal.etcd and the certificates. "
-                + "RECOVERY.md has the steps for machines that are lost for good",
+                + "TROUBLESHOOTING.md has the steps for machines that are lost for good",
                 []);
         var majority = MajorityCluster(members, members.Count);
         if (majority != 0 && members.Where(member => member.Cluster != 0 && member.Cluster != majority).ToList() is [_, ..] strays)

@@ -6,7 +6,7 @@ using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Host;
 
-/// <summary>The log, the metrics, the alerts and the manual agree with the table of alarms.</summary>
+/// <summary>The log, the metrics and the alerts agree with the table of alarms.</summary>
 public sealed class AlarmKindTests
 {
     [Fact(DisplayName = "Each kind of alarm has one row in the table")]
@@ -27,17 +27,6 @@ public sealed class AlarmKindTests
 
         Assert.All(AlarmKind.All.Select(kind => kind.Metric).OfType<string>(), metric => Assert.Contains(metric, metrics));
         Assert.All(AlarmKind.All.Select(kind => kind.Alert).OfType<string>(), alert => Assert.Contains($"alert: {alert}\n", alerts));
-    }
-
-    [Fact(DisplayName = "docs/OPERATIONS.md has a row for each kind, with its metric and its alert")]
-    public void Documented()
-    {
-        var section = Repository.Read("docs/OPERATIONS.md").Split("\n## Alarms\n")[1].Split("\n## ")[0];
-        var rows = section.Split('\n').Where(line => line.StartsWith("| `", StringComparison.Ordinal)).Select(line => line.Split('|'));
-
-        Assert.Equal(
-            AlarmKind.All.Select(kind => (kind.Name, kind.Metric ?? "", kind.Alert ?? "")),
-            rows.Select(cells => (cells[1].Trim(' ', '`'), cells[3].Trim(' ', '`'), cells[4].Trim())));
     }
 
     [Fact(DisplayName = "The log names a second alarm of the same kind, and the end of each")]

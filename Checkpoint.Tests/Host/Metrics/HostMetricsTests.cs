@@ -97,14 +97,9 @@ public sealed partial class HostMetricsTests
         Assert.Contains(PrometheusText.Of(HostMetrics.All, Reading()).Split('\n', StringSplitOptions.RemoveEmptyEntries).Count(line => line[0] != '#'), counts.Values);
     }
 
-    [Fact(DisplayName = "docs/OPERATIONS.md has a row for every metric, and for no other")]
-    public void Documentation() =>
-        Assert.Equal(HostMetrics.All.Select(metric => metric.Name), Row().Matches(Repository.Read("docs/OPERATIONS.md")).Select(match => match.Groups[1].Value));
-
-    [Fact(DisplayName = "docs/OPERATIONS.md has a row for every alert and for no other, and alerts use only metrics that exist")]
+    [Fact(DisplayName = "Alerts use only metrics that exist")]
     public void Alarms()
     {
-        var documented = AlertRow().Matches(Repository.Read("docs/OPERATIONS.md")).Select(match => match.Groups[1].Value);
         var alarms = Alarm().Matches(Repository.Read("packaging/prometheus-alerts.yml"))
             .Select(match => (Name: match.Groups[1].Value, Expression: Space().Replace(match.Groups[2].Value.Trim(), " "))).ToList();
         var metrics = HostMetrics.All.Select(metric => metric.Name).ToHashSet();
@@ -112,7 +107,6 @@ public sealed partial class HostMetricsTests
         metrics.UnionWith(ofRelays.Select(match => match.Value));
 
         Assert.NotEmpty(alarms);
-        Assert.Equal(alarms.Select(alarm => alarm.Name).Order(), documented.Distinct().Order());
         Assert.All(alarms.SelectMany(alarm => Metric().Matches(alarm.Expression)), match => Assert.Contains(match.Groups[1].Value, metrics));
     }
 
@@ -151,9 +145,6 @@ public sealed partial class HostMetricsTests
     [GeneratedRegex(@"^ +- alert: (\w+)\n +expr: (?:>-)?((?:.|\n {10})+)", RegexOptions.Multiline)]
     private static partial Regex Alarm();
 
-    [GeneratedRegex(@"\| (Checkpoint[A-Z]\w+) \|")]
-    private static partial Regex AlertRow();
-
     [GeneratedRegex(@"\s+")]
     private static partial Regex Space();
 
@@ -162,7 +153,4 @@ public sealed partial class HostMetricsTests
 
     [GeneratedRegex("^# TYPE ([a-z_]+) ", RegexOptions.Multiline)]
     private static partial Regex Type();
-
-    [GeneratedRegex(@"^\| `([a-z]+_[a-z_]+)(\{[a-z,]+\})?` \|", RegexOptions.Multiline)]
-    private static partial Regex Row();
 }

@@ -1,6 +1,6 @@
 /*
  * An SA-aware component of OpenSAF's AMF, for a 2N pair. The active counts in a checkpoint, and prints each acknowledged value.
- * When AMF makes the standby active, it continues from there. FROM-OPENSAF.md of the manual says how to build and run it.
+ * When AMF makes the standby active, it continues from there. samples/README.md of the sources says how to build and run it.
  * After an error that does not pass, the program exits, and AMF recovers it as model.xml says.
  */
 #include <poll.h>

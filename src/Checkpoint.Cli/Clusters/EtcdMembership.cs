@@ -50,7 +50,7 @@ internal sealed class EtcdMembership(ILocalSystem local, Bundle bundle)
             var reasons = answers.Select(one => $"{one.First}: {(one.Second.Body is null ? one.Second.Failure : "no leader")}");
             throw InstallPlan.Refusal(
                 $"etcd has no quorum, or cannot be reached ({string.Join("; ", reasons)})",
-                "check the other machines and the network. If most or all machines are lost for good, see RECOVERY.md");
+                "check the other machines and the network. If most or all machines are lost for good, see TROUBLESHOOTING.md");
         }
 
         if (!IsJoined(members) && members.Find(member => member.IsLearner && !IsObsolete(member)) is { } learner)

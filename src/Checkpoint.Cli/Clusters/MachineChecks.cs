@@ -28,13 +28,13 @@ internal sealed class MachineChecks(InstallPlan plan)
             throw InstallPlan.Refusal(
                 $"this machine belongs to another cluster, as {previous.Machine.Name}",
                 plan.IsMirror ? "MIRROR.md, \"Remove a mirror\", says how to end the mirror that it has"
-                    : "use a bundle from that cluster's directory. RECOVERY.md, \"Reuse a machine\", says how to take a machine out of its cluster");
+                    : "use a bundle from that cluster's directory, or follow \"Reuse a machine\" in THREE-MACHINES.md");
         if (previous.Machine.Name != Machine.Name)
             throw InstallPlan.Refusal($"the bundle is for {Machine.Name}, and this is {previous.Machine.Name}", "use this machine's own bundle");
         if (previous.Cluster.Revision > plan.Bundle.Cluster.Revision)
             throw InstallPlan.Refusal(
                 $"the bundle has revision {plan.Bundle.Cluster.Revision}, and {previous.Cluster.Revision} is installed",
-                "copy the newest bundle. If the cluster's directory is from a backup, see RECOVERY.md");
+                "copy the newest bundle. If the cluster's directory is from a backup, see TROUBLESHOOTING.md");
         foreach (var name in ClusterFiles.Tracked)
             CheckKnown(name, previous.Checksums.GetValueOrDefault(name));
     }

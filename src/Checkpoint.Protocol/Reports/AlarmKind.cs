@@ -18,7 +18,7 @@ internal enum AlarmEffects
     Danger = 4,
 }
 
-/// <summary>All that depends on the kind of an alarm. A test holds the metrics, the alerts and docs/OPERATIONS.md to this table.</summary>
+/// <summary>All that depends on the kind of an alarm. Tests hold the metrics, the alerts and the manual to this table.</summary>
 /// <param name="Metric">The one that shows it; null if there is none.</param>
 /// <param name="Alert">The one in packaging/prometheus-alerts.yml that tells of it; null if there is none.</param>
 /// <param name="PublicText">

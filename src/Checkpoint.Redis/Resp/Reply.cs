@@ -134,7 +134,7 @@ internal sealed class LimitException(string what, string prefix = LimitException
     public const string Prefix = "LIMIT";
 
     /// <summary>For the limits on the work of one command.</summary>
-    public const string SmallerSteps = "work in smaller steps, as under Limits in REDIS-QUEUES.md";
+    public const string SmallerSteps = "work in smaller steps, as under Limits in REDIS.md";
 
     public Reply.Error Reply => new(Message, ErrorKind.Refusal);
 
