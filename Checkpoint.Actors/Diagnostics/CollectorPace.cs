@@ -11,7 +11,11 @@ public sealed class CollectorPace(long lease, Func<HeapCounts> read, Action coll
     /// <summary>Allocated since the last collection: less is not worth one.</summary>
     public const long BytesMin = 1024 * 1024;
 
+    /// <summary>While a collection adds less than this to the heap, a later one takes no longer, and each only delays the writes.</summary>
+    public const long FewSurvivorBytes = 64 * 1024;
+
     private const int LooksPerLease = 2;
+    private const int LeasesAfterFewSurvivors = 2;
 
     private readonly PromotionBudget _budget = new();
     private long _lookAt = long.MinValue;
@@ -43,6 +47,8 @@ public sealed class CollectorPace(long lease, Func<HeapCounts> read, Action coll
 
         collectYoung();
         _atLastCollection = read();
+        if (Math.Abs(_atLastCollection.UsedBytes - heap.UsedBytes) < FewSurvivorBytes)
+            _lookAt = now + (lease * LeasesAfterFewSurvivors);
         if (!IsSweeping(_atLastCollection))
             SweepIfDue(now, _atLastCollection);
     }

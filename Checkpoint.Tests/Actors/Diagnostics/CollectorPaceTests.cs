@@ -12,11 +12,12 @@ public sealed class CollectorPaceTests
     private readonly CollectorPace _pace;
     private HeapCounts _heap = new() { OldBytes = 2 * Living };
     private long _now;
+    private long _survivors = Mebibyte;
 
     public CollectorPaceTests() => _pace = new(
         Lease,
         () => _heap,
-        () => _heap = _heap with { Collections = _heap.Collections + 1 },
+        () => _heap = _heap with { Collections = _heap.Collections + 1, UsedBytes = _heap.UsedBytes + _survivors },
         () => _heap = _heap with { FullCollections = _heap.FullCollections + 1 });
 
     [Fact(DisplayName = "Young objects are collected when enough have come, and at most twice in a lease")]
@@ -26,6 +27,18 @@ public sealed class CollectorPaceTests
         Assert.True(CollectsAfter(1));
         Assert.False(CollectsAfter(Enough, time: (Lease / 2) - 1));
         Assert.True(CollectsAfter(0, time: 1));
+    }
+
+    [Fact(DisplayName = "While next to nothing survives, as under small writes, collections are two leases apart")]
+    public void Few_survivors()
+    {
+        _survivors = CollectorPace.FewSurvivorBytes - 1;
+        Assert.True(CollectsAfter(Enough));
+        Assert.False(CollectsAfter(Enough, time: (2 * Lease) - 1));
+
+        _survivors++;
+        Assert.True(CollectsAfter(0, time: 1));
+        Assert.True(CollectsAfter(Enough, time: Lease / 2));
     }
 
     [Fact(DisplayName = "A collection by the runtime makes one unnecessary")]
