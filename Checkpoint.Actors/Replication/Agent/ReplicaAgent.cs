@@ -57,6 +57,7 @@ public sealed partial class ReplicaAgent : UntypedActor
     private RedoThread? _redo;
     private readonly IdleMemory? _idleMemory;
     private readonly CollectorPace? _collector;
+    private readonly SmallHeapTrimmer? _trimmer;
     private bool _isResting;
     private bool _isStirred;
     private long _stirredAt;
@@ -83,6 +84,7 @@ public sealed partial class ReplicaAgent : UntypedActor
         (_machine, _self, _clock, _options, _neighbours, _faults, _memory) = (machine, self, clock, options, neighbours, faults, memory);
         _idleMemory = options.OwnsProcess ? IdleMemory.OfProcess(memory.ContentBytes, machine.Machine.Lease) : null;
         _collector = options.OwnsProcess ? CollectorPace.OfProcess(machine.Machine.Lease) : null;
+        _trimmer = options.OwnsProcess ? SmallHeapTrimmer.OfProcess(memory.ContentBytes) : null;
         machine.Takeovers.Told = line => _log.Info("{0}", line);
         _pace = new JobPace(options.Tick.Ticks * 100);
         _members = new ClusterWatch(Cluster.Get(Context.System));
@@ -235,6 +237,7 @@ public sealed partial class ReplicaAgent : UntypedActor
         var now = _clock.GetTimestamp();
         _memory.Tick(now);
         _collector?.Tick(now);
+        _trimmer?.Tick(now);
         _idleMemory?.Tick(now, wasAtRest: _isResting && _served == _machine.Served);
         _served = _machine.Served;
         while (_stalled.TryTake(now, out var frame))
