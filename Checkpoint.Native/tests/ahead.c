@@ -115,15 +115,21 @@ static void show(unsigned section)
     put(slot + ID_LENGTH_AT, &length, sizeof length);
 }
 
-static void start(void)
+static void share_memory(void)
 {
-    fake_start(&host);
     host.shown = memfd_create("ahead-shown", MFD_CLOEXEC);
     if (host.shown < 0 || ftruncate(host.shown, FIRST_SLOT_AT + 4 * SLOT_BYTES) != 0)
         fake_fail("no memory to show sections in");
     put(0, "CKPTSHW1", 8);
     put(SLOTS_AT, &(uint32_t){4}, sizeof(uint32_t));
     put(UNTIL_AT, &(int64_t){INT64_MAX}, sizeof(int64_t));
+}
+
+static void start(bool is_behind_relay)
+{
+    fake_start(&host);
+    if (!is_behind_relay)
+        share_memory();
     pthread_t call = begin(initialize);
     fake_accept(&host);
     expect_ok("Initialize", outcome_of(call));
@@ -146,7 +152,8 @@ static void stop(void)
     pthread_t call = begin(finalize);
     while (fake_read(&host, &frame) && frame.bytes[0] != MESSAGE_FAREWELL)
         ;
-    close(host.shown);
+    if (host.shown >= 0)
+        close(host.shown);
     fake_stop(&host);
     expect_ok("Finalize", outcome_of(call));
 }
@@ -202,7 +209,7 @@ static void *walk(void *unused)
 static void refused(void)
 {
     uint64_t id;
-    start();
+    start(false);
     printf("refused once, and shown since:");
     pthread_t call = begin(walk);
     uint32_t most = take_request(&id);
@@ -219,10 +226,24 @@ static void refused(void)
     stop();
 }
 
+static void relayed(void)
+{
+    uint64_t id;
+    start(true);
+    pthread_t call = begin(walk);
+    uint32_t most = take_request(&id);
+    printf("behind a relay, %u at first:", most);
+    for (tell(id, most); told > 0; tell(id, most))
+        most = take_request(&id);
+    outcome_of(call);
+    puts("");
+    stop();
+}
+
 static void finalized(void)
 {
     uint64_t id;
-    start();
+    start(false);
     printf("finalized while one thread asks and another one waits for it:");
     pthread_t first = begin(print_next);
     uint32_t most = take_request(&id);
@@ -274,7 +295,7 @@ static void lock_memory(void)
 static void mapped(void)
 {
     lock_memory();
-    start();
+    start(false);
     print_mapping("a program that locks its own");
     munlockall();
     pid_t child = fork();
@@ -289,6 +310,7 @@ static void mapped(void)
 int main(void)
 {
     refused();
+    relayed();
     finalized();
     mapped();
     return 0;

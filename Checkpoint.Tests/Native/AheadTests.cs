@@ -11,6 +11,7 @@ public sealed class AheadTests
         Assert.Equal(
             """
             refused once, and shown since: s0 (8) s1 s2 s3 s4 s5 (27)
+            behind a relay, 4 at first: s0 s1 s2 s3 s4 s5 (27)
             finalized while one thread asks and another one waits for it: s0 (9) (9)
             the memory, in a program that locks its own: only read
             the memory, in a forked child: not there

@@ -11,7 +11,7 @@ enum { SECTIONS_AHEAD = 64 };
 /* How often one call begins its iteration again. */
 enum { RESUMES_MAX = 3 };
 
-/* Descriptors from the active replica at another host are returned for so long, which saves a round trip for each section. */
+/* Descriptors that come from another machine are returned for so long, which saves a round trip for each section. */
 #define DESCRIPTORS_RECENT (20 * NS_PER_MS)
 
 static bool time_is_wrong(const struct rules *rules, SaCkptSectionsChosenT chosen, SaTimeT time)
@@ -98,9 +98,10 @@ static void return_descriptor(struct iteration *iteration, const struct descript
     out->lastUpdate = read->last_update;
 }
 
-static bool is_asynchronous(const struct checkpoint *checkpoint)
+/* A program behind a relay shares no memory with its host, and the active replica of an asynchronous checkpoint can be anywhere. */
+static bool may_be_remote(const struct checkpoint *checkpoint)
 {
-    return (checkpoint->attributes.creation_flags & SA_CKPT_WR_ALL_REPLICAS) == 0;
+    return checkpoint->client->shown.at == NULL || (checkpoint->attributes.creation_flags & SA_CKPT_WR_ALL_REPLICAS) == 0;
 }
 
 static bool describe_shown(const struct iteration *iteration, const struct descriptor_read *told, struct descriptor_read *present)
@@ -141,7 +142,7 @@ static uint32_t sections_ahead(struct iteration *iteration)
     const struct client *client = iteration->checkpoint->client;
     if (iteration->is_skipping)
         return SECTIONS_AHEAD;
-    if (client->link != LINK_UP || (client->shown.at == NULL && !is_asynchronous(iteration->checkpoint)))
+    if (client->link != LINK_UP)
         return 1;
     if (iteration->unused > 0)
         iteration->ahead = iteration->ahead / 4 + 1;
@@ -201,7 +202,7 @@ static SaAisErrorT keep_sections(struct iteration *iteration, struct wire_reader
     struct descriptor_read present;
     wire_reader_init(&iteration->rest, told, length);
     message_next_section(&iteration->rest, &first);
-    bool is_remote = is_asynchronous(iteration->checkpoint) && !describe_shown(iteration, &first, &present);
+    bool is_remote = may_be_remote(iteration->checkpoint) && !describe_shown(iteration, &first, &present);
     iteration->recent_until = is_remote ? deadline_after(DESCRIPTORS_RECENT) : 0;
     return_descriptor(iteration, &first, out);
     return SA_AIS_OK;
