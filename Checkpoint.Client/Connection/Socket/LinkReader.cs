@@ -42,8 +42,7 @@ internal sealed class LinkReader(Socket socket, FrameReader frames, TimeSpan win
     {
         try
         {
-            // The link's thread finds the end of the stream again.
-            if (!_poll.Finds(_look) || !frames.Fill() || frames.TakeSmall(null) is not { } arrival || Take(arrival) is not { } call)
+            if (ReadWhileArriving() is not { } arrival || Take(arrival) is not { } call)
                 return null;
             if (frames.IsBetweenFrames)
                 return call;
@@ -55,6 +54,15 @@ internal sealed class LinkReader(Socket socket, FrameReader frames, TimeSpan win
             _failure = ExceptionDispatchInfo.Capture(e);
             return null;
         }
+    }
+
+    /// <returns>Null at a pause, and at the end of the stream, which the link's thread then finds again.</returns>
+    private FrameArrival? ReadWhileArriving()
+    {
+        while (_poll.Finds(_look) && frames.Fill())
+            if (frames.TryTake() is { } arrival)
+                return arrival;
+        return null;
     }
 
     private Call? Take(FrameArrival arrival) => received(arrival.Message ?? throw new WireFormatException("an answer is above the client's AnswerBytesMax"));

@@ -41,6 +41,13 @@ public sealed class LinkReaderTests : IDisposable
         }) + 1,
         _received);
 
+    [Fact(DisplayName = "The host ends the connection within an answer while the pool reads: the link's thread gets the exception")]
+    public async Task Cut_off() => await Assert.ThrowsAsync<WireFormatException>(() => ReadAllAsync(last =>
+    {
+        _sockets.Far.Send(AnswerOf(last + 1)[..^1]);
+        _sockets.Far.Shutdown(SocketShutdown.Send);
+    }));
+
     private static byte[] AnswerOf(ulong id) => FrameOf(SessionCodec.Encode(new SessionProtocol.Answer(id, AisStatus.Ok)));
 
     private static byte[] FrameOf(byte[] message)

@@ -80,6 +80,25 @@ public sealed class FrameReader(Stream stream, long parcelBytesMax, IByteRoom? r
         return null;
     }
 
+    /// <summary>The next message that has come whole, in any number of frames. It never waits.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public FrameArrival? TryTake()
+    {
+        while (_parser.TryTake(out var type, out var payload))
+        {
+            if (type == FrameType.Message)
+                return new FrameArrival(SessionCodec.Read(payload), null);
+            var outcome = _assembler.Add(Parcel.Read(payload));
+            if (outcome.Message is { } message)
+                return new FrameArrival(SessionCodec.Read(message), null, outcome.Reserved);
+            if (outcome.RefusedHead is { } head)
+                return new FrameArrival(null, SessionCodec.RequestIdOf(head)
+                    ?? throw new WireFormatException("a message that is no request is above the limits"));
+        }
+
+        return null;
+    }
+
     /// <inheritdoc cref="Read"/>
     public async ValueTask<FrameArrival?> ReadAsync(CancellationToken cancel)
     {
@@ -108,22 +127,5 @@ public sealed class FrameReader(Stream stream, long parcelBytesMax, IByteRoom? r
     {
         if (!_parser.IsBetweenFrames)
             throw new WireFormatException("the stream ends within a frame");
-    }
-
-    private FrameArrival? TryTake()
-    {
-        while (_parser.TryTake(out var type, out var payload))
-        {
-            if (type == FrameType.Message)
-                return new FrameArrival(SessionCodec.Read(payload), null);
-            var outcome = _assembler.Add(Parcel.Read(payload));
-            if (outcome.Message is { } message)
-                return new FrameArrival(SessionCodec.Read(message), null, outcome.Reserved);
-            if (outcome.RefusedHead is { } head)
-                return new FrameArrival(null, SessionCodec.RequestIdOf(head)
-                    ?? throw new WireFormatException("a message that is no request is above the limits"));
-        }
-
-        return null;
     }
 }
