@@ -40,8 +40,14 @@ internal sealed class HyperLogLog
     {
         const double Count = RegisterCount;
         Span<int> histogram = stackalloc int[64];
-        foreach (var rank in Registers)
-            histogram[rank]++;
+
+        // Few ranks occur, and a vectorized count of each is many times faster than one pass over single registers.
+        for (int rank = 0, left = RegisterCount; left > 0; rank++)
+        {
+            histogram[rank] = Registers.AsSpan().Count((byte)rank);
+            left -= histogram[rank];
+        }
+
         var sum = Count * Tau(1 - (histogram[RankBits + 1] / Count));
         for (var rank = RankBits; rank > 0; rank--)
             sum = (sum + histogram[rank]) / 2;
