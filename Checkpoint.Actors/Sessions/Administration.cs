@@ -46,7 +46,7 @@ public sealed class Administration : ReceiveActor
     }
 
     public static Props Props(SessionSetup setup, SessionEffect.Administer order, IActorRef session) =>
-        Akka.Actor.Props.Create(() => new Administration(setup, order, session));
+        Akka.Actor.Props.Create<Administration>(setup, order, session);
 
     protected override void PreStart()
     {
