@@ -1,10 +1,11 @@
+using System.Buffers.Binary;
 using Checkpoint.Actors.Memory;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Content;
 
 /// <summary>
-/// Lists a table one part at a time, without state. A cursor is a hash with its bits reversed. In that order each part is one range,
+/// Lists a table part by part, without state. A cursor is a hash with its bits reversed. In that order each part is one range,
 /// however parts are split or merged between the steps, so a section that exists throughout is listed exactly once.
 /// </summary>
 internal static class SectionScan
@@ -15,25 +16,20 @@ internal static class SectionScan
     /// <summary>Room for a usual part with its data, below the size of the large object heap.</summary>
     private const int LoadedPageBytes = 80 * 1024;
 
-    /// <returns>An encoded <see cref="ScanPage"/> of one part.</returns>
-    public static ReadOnlyMemory<byte> Step(SectionTable table, uint cursor) => Steps(table, cursor, work: 0);
+    /// <summary>A part of large sections lists few or none, so a step takes further parts until its page has this size.</summary>
+    private const int StepBytesMin = 4 * 1024;
+
+    /// <summary>Most records of large sections are pages, which a step only skips.</summary>
+    private const long StepWork = 2048 * ContentWork.PerElement;
+
+    /// <returns>An encoded <see cref="ScanPage"/> of at least one part.</returns>
+    public static ReadOnlyMemory<byte> Step(SectionTable table, uint cursor) =>
+        List(table, cursor, StepWork, StepBytesMin, dataAfter: null);
 
     /// <summary>The same with further parts, while there is work (<see cref="ContentWork"/>) left.</summary>
     /// <param name="dataAfter">With it, the result is a <see cref="LoadedPage"/> with the data that has changed after it.</param>
-    public static ReadOnlyMemory<byte> Steps(SectionTable table, uint cursor, long work, long? dataAfter = null)
-    {
-        var page = dataAfter is null ? new WireWriter() : new WireWriter(LoadedPageBytes);
-        page.U32(0);
-        do
-        {
-            cursor = ListPart(table, cursor, page, dataAfter, out var records);
-            work -= (records + 1) * ContentWork.PerElement;
-        }
-        while (cursor != 0 && work > 0 && page.Length < PageBytes);
-
-        page.PatchU32(0, cursor);
-        return page.Written;
-    }
+    public static ReadOnlyMemory<byte> Steps(SectionTable table, uint cursor, long work, long? dataAfter = null) =>
+        List(table, cursor, work, PageBytes, dataAfter);
 
     /// <returns>The number of the part at which the cursor stands, and the cursor behind that part.</returns>
     public static (int Number, uint Next) PartAt(uint cursor, int partCount)
@@ -61,6 +57,21 @@ internal static class SectionScan
                 ids.Add(new(record.Id.ToArray()));
         ids.Sort(static (left, right) => left.Bytes.Span.SequenceCompareTo(right.Bytes.Span));
         return (ids, next);
+    }
+
+    private static ReadOnlyMemory<byte> List(SectionTable table, uint cursor, long work, int bytes, long? dataAfter)
+    {
+        var page = dataAfter is null ? new WireWriter() : new WireWriter(LoadedPageBytes);
+        page.U32(0);
+        do
+        {
+            cursor = ListPart(table, cursor, page, dataAfter, out var records);
+            work -= (records + 1) * ContentWork.PerElement;
+        }
+        while (cursor != 0 && work > 0 && page.Length < bytes);
+
+        page.PatchU32(0, cursor);
+        return page.Written;
     }
 
     /// <returns>The next cursor.</returns>
@@ -97,9 +108,9 @@ internal static class SectionScan
 
     private static uint Reverse(uint bits)
     {
-        var reversed = 0u;
-        for (var bit = 0; bit < 32; bit++)
-            reversed = (reversed << 1) | ((bits >> bit) & 1);
-        return reversed;
+        bits = ((bits >> 1) & 0x5555_5555) | ((bits & 0x5555_5555) << 1);
+        bits = ((bits >> 2) & 0x3333_3333) | ((bits & 0x3333_3333) << 2);
+        bits = ((bits >> 4) & 0x0F0F_0F0F) | ((bits & 0x0F0F_0F0F) << 4);
+        return BinaryPrimitives.ReverseEndianness(bits);
     }
 }

@@ -57,13 +57,16 @@ internal sealed class KeyLister(Database database, Work work, TimeSpan timeout)
     private async Task<List<SectionId>> ChooseAsync(ListingRequest request, ScanPage page)
     {
         var now = database.ReadWallClock();
-        var chosen = page.Sections
-            .Where(section => request.Chooses(section.Id, RedisKeys.TypeOf(section.Facts.Tag.Type)))
-            .ToLookup(section => section.Facts.ExpirationTime > now, section => section.Id);
-        var ids = chosen[true].ToList();
+        List<SectionId> ids = new(page.Sections.Count);
+        List<SectionId> due = [];
+        foreach (var (id, facts) in page.Sections)
+        {
+            if (request.Chooses(id, RedisKeys.TypeOf(facts.Tag.Type)))
+                (facts.ExpirationTime > now ? ids : due).Add(id);
+        }
 
         // Only the primary can say that a key has expired, and a read of the key asks it.
-        foreach (var overdue in chosen[false].Chunk(KeysAtOnce))
+        foreach (var overdue in due.Chunk(KeysAtOnce))
         {
             SectionId[] living = [];
             var read = new Work(

@@ -421,6 +421,8 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     private Listing WithChanges(Listing listing, ListingRequest request)
     {
+        if (!_keys.Values.Any(key => key.IsChanged))
+            return listing;
         var ids = listing.Ids.Where(id => _keys.GetValueOrDefault(id) is not { IsChanged: true, Exists: false });
         var written = _keys.Values.Where(key => key is { IsChanged: true, Exists: true } && request.Chooses(key.Id, key.Type));
         return listing with { Ids = [.. listing.Next == 0 ? ids.Union(written.Select(key => key.Id)) : ids] };

@@ -7,19 +7,20 @@ namespace Checkpoint.Redis;
 /// <param name="Type">As TYPE names it; null: any.</param>
 internal sealed record ListingRequest(uint Cursor, string? Pattern, string? Type)
 {
-    private readonly string _pattern = Pattern ?? "*";
-
     public long VisitedMax { get; init; } = long.MaxValue;
 
     public long FoundMax { get; init; } = long.MaxValue;
 
     public int PagesMax { get; init; } = int.MaxValue;
 
-    public bool Chooses(SectionId id, KeyType type)
+    public bool Chooses(SectionId id, KeyType type) =>
+        !id.IsDefault && (Type is null || Type == RedisKeys.NameOf(type)) && (Pattern is null || Matches(Pattern, id));
+
+    private static bool Matches(string pattern, SectionId id)
     {
-        Span<byte> pattern = stackalloc byte[_pattern.Length];
-        Encoding.Latin1.GetBytes(_pattern, pattern);
-        return !id.IsDefault && (Type is null || Type == RedisKeys.NameOf(type)) && Glob.Matches(pattern, id.Bytes.Span);
+        Span<byte> bytes = stackalloc byte[pattern.Length];
+        Encoding.Latin1.GetBytes(pattern, bytes);
+        return Glob.Matches(bytes, id.Bytes.Span);
     }
 }
 

@@ -6,6 +6,11 @@ namespace Checkpoint.Redis;
 /// <summary>Writes replies in RESP2 or RESP3.</summary>
 internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
 {
+    private const int HeadBytesMax = 24;
+
+    /// <summary>Each write takes a lock, so a shorter string is put together first.</summary>
+    private const int ShortBytesMax = 256;
+
     public bool IsResp3 { get; set; }
 
     public void Write(Reply reply)
@@ -76,6 +81,15 @@ internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
         WriteAll(first);
     }
 
+    /// <returns>The length of the head.</returns>
+    private static int FormatHead(char kind, long number, Span<byte> line)
+    {
+        line[0] = (byte)kind;
+        number.TryFormat(line[1..], out var digits, provider: CultureInfo.InvariantCulture);
+        "\r\n"u8.CopyTo(line[(1 + digits)..]);
+        return digits + 3;
+    }
+
     private void WriteAll(IReadOnlyList<Reply> replies)
     {
         foreach (var reply in replies)
@@ -88,17 +102,25 @@ internal sealed class ReplyEncoder(Action<ReadOnlySpan<byte>> write)
 
     private void WriteBytes(char kind, ReadOnlySpan<byte> bytes)
     {
-        WriteHead(kind, bytes.Length);
-        write(bytes);
-        write("\r\n"u8);
+        if (bytes.Length > ShortBytesMax)
+        {
+            WriteHead(kind, bytes.Length);
+            write(bytes);
+            write("\r\n"u8);
+            return;
+        }
+
+        Span<byte> whole = stackalloc byte[HeadBytesMax + ShortBytesMax];
+        var length = FormatHead(kind, bytes.Length, whole);
+        bytes.CopyTo(whole[length..]);
+        length += bytes.Length;
+        "\r\n"u8.CopyTo(whole[length..]);
+        write(whole[..(length + 2)]);
     }
 
     private void WriteHead(char kind, long number)
     {
-        Span<byte> line = stackalloc byte[24];
-        line[0] = (byte)kind;
-        number.TryFormat(line[1..], out var digits, provider: CultureInfo.InvariantCulture);
-        "\r\n"u8.CopyTo(line[(1 + digits)..]);
-        write(line[..(digits + 3)]);
+        Span<byte> line = stackalloc byte[HeadBytesMax];
+        write(line[..FormatHead(kind, number, line)]);
     }
 }
