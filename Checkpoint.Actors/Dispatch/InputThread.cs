@@ -13,7 +13,7 @@ namespace Checkpoint.Actors.Dispatch;
 /// What the actors send for the inputs that are at hand goes out together (<see cref="IOutlet"/>), when the thread is about to wait for the next.
 /// What would keep the thread from its reading for long is run elsewhere: an actor's second turn, and all after <see cref="TurnsMax"/>.
 /// </summary>
-public sealed class InputThread
+internal sealed class InputThread
 {
     /// <summary>Turns for one input; an actor's turn ends after the throughput of its dispatcher.</summary>
     internal const int TurnsMax = 64;

@@ -26,7 +26,7 @@ namespace Checkpoint.Actors.Node;
 /// A host that the others remove from the cluster hears of it in no certain order: DistributedData stops by itself at the same word of gossip.
 /// So when a part stops the cluster is asked first; what it answers comes after that word.
 /// </remarks>
-public sealed class NodeGuardian : ReceiveActor, IWithTimers
+internal sealed class NodeGuardian : ReceiveActor, IWithTimers
 {
     public const string Name = "checkpoint";
 

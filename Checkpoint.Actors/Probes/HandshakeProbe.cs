@@ -7,7 +7,7 @@ using Checkpoint.Transport;
 namespace Checkpoint.Actors.Probes;
 
 /// <summary>Finds out whether a process answers at a host's address, and whether it accepts this host's credentials.</summary>
-public static class HandshakeProbe
+internal static class HandshakeProbe
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 

@@ -15,7 +15,7 @@ namespace Checkpoint.Host.Gateway;
 /// </summary>
 /// <param name="Sockets">Null: there is none.</param>
 /// <param name="Address"><c>host:port</c>, as clients reach it; empty: there is none.</param>
-public sealed record GatewayEndpoint(ThreadSockets? Sockets, string Address)
+internal sealed record GatewayEndpoint(ThreadSockets? Sockets, string Address)
 {
     /// <exception cref="StartFailedException">The port is in use.</exception>
     public static async Task<GatewayEndpoint> OpenAsync(ActorSystem system, GatewayOptions options)

@@ -15,7 +15,7 @@ namespace Checkpoint.Host.Gateway;
 /// The Unix socket for the programs of this machine, and the TCP endpoint or the remoting port for those of others.
 /// A client that has said Hello gets a Session (<see cref="GatewayClient"/>), or a Farewell from <see cref="ClientPlaces"/>.
 /// </summary>
-public sealed class GatewayServer : IDisposable
+internal sealed class GatewayServer : IDisposable
 {
     private readonly GatewayOptions _options;
     private readonly SessionOptions _limits;

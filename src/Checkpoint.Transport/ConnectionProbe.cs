@@ -2,10 +2,10 @@ namespace Checkpoint.Transport;
 
 /// <summary>The result of a test connection, made only to see whether the peer accepts this side.</summary>
 /// <param name="Reason">For error messages; empty if it was accepted.</param>
-public sealed record ConnectionProbe(ProbeOutcome Outcome, string Reason = "");
+internal sealed record ConnectionProbe(ProbeOutcome Outcome, string Reason = "");
 
 /// <summary>How far a <see cref="ConnectionProbe"/> got.</summary>
-public enum ProbeOutcome
+internal enum ProbeOutcome
 {
     /// <summary>No connection: nothing listens there, or the address cannot be reached.</summary>
     Absent,

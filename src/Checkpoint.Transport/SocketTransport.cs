@@ -29,7 +29,7 @@ namespace Checkpoint.Transport;
 /// }
 /// </code>
 /// </summary>
-public sealed class SocketTransport : Akka.Remote.Transport.Transport
+internal sealed class SocketTransport : Akka.Remote.Transport.Transport
 {
     /// <summary>Where its keys stand; <c>akka.remote.enabled-transports</c> names it.</summary>
     public const string Section = SocketTransportOptions.Section;

@@ -7,7 +7,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <content>What the machine wants done.</content>
-public sealed partial class ReplicaAgent
+internal sealed partial class ReplicaAgent
 {
     /// <summary>Messages that wait for the map.</summary>
     private const int ToMapMax = 256;

@@ -21,7 +21,7 @@ namespace Checkpoint.Actors.Replication;
 /// </code>
 /// An exception of the machine is a broken invariant: the actor stops, and with it the host.
 /// </summary>
-public sealed partial class ReplicaAgent : UntypedActor
+internal sealed partial class ReplicaAgent : UntypedActor
 {
     /// <summary>The agents of all hosts find each other by it.</summary>
     public const string Path = "/user/checkpoint/agent";

@@ -16,7 +16,7 @@ namespace Checkpoint.Actors.Replication.Links;
 /// </summary>
 /// <param name="pathOfAgent">The agent's path below the root, the same on every host.</param>
 /// <param name="tell">See <see cref="LinkIntake"/>; called on other threads.</param>
-public sealed class HostLinks(
+internal sealed class HostLinks(
     HostId self, ExtendedActorSystem system, string pathOfAgent, LinkSockets sockets, Action<object> tell, long parcelTimeout, long forgetAfter)
 {
     internal const int LinksMax = 256;

@@ -53,7 +53,7 @@ public abstract class GatewayFixture : TestKit
 
     protected GatewayOptions Options { get; }
 
-    protected GatewayServer Server { get; }
+    private protected GatewayServer Server { get; }
 
     protected override void AfterAll()
     {
@@ -69,7 +69,7 @@ public abstract class GatewayFixture : TestKit
         FrameClient.ConnectAsync(Options.SocketPath, hello);
 
     /// <summary>Another gateway of the same host, with that endpoint.</summary>
-    protected GatewayServer StartAt(ThreadSockets endpoint)
+    private protected GatewayServer StartAt(ThreadSockets endpoint)
     {
         var other = Options with { SocketPath = Path.Combine(_directory.FullName, $"{endpoint.Port}.sock") };
         _others.Add(GatewayServer.Start(other, _limits, Registry, null, TimeProvider.System, Sys, endpoint: endpoint));

@@ -65,7 +65,7 @@ public sealed class RedisServer : IDisposable
     public bool IsPrimary => Sentinel.NamesThisHost && !_stop.IsCancellationRequested;
 
     /// <summary>Null without TLS.</summary>
-    public TlsSource? Tls { get; }
+    internal TlsSource? Tls { get; }
 
     /// <inheritdoc cref="Accounts.Digest"/>
     public ulong UsersDigest => Accounts.Digest;

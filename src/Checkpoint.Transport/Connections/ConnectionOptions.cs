@@ -1,7 +1,7 @@
 namespace Checkpoint.Transport.Connections;
 
 /// <summary>Limits of each connection. Equal on both sides of a connection: what one may send the other must take.</summary>
-public sealed record ConnectionOptions
+internal sealed record ConnectionOptions
 {
     /// <summary>Bytes of one frame without its header; a longer one is refused before it is sent, and ends a connection that it comes from.</summary>
     public int FrameMaxBytes { get; init; } = 256 * 1024;

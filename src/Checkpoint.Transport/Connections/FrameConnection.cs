@@ -11,7 +11,7 @@ namespace Checkpoint.Transport.Connections;
 /// </code>
 /// It ends exactly once, whatever happens to the socket, and nothing is thrown out of it.
 /// </summary>
-public sealed class FrameConnection : IFrameConnection
+internal sealed class FrameConnection : IFrameConnection
 {
     /// <summary>Frames of one read, from which on those whom they are for go first: meanwhile more come, and one call of the system has them all.</summary>
     private const int Crowd = 4;

@@ -1,7 +1,7 @@
 namespace Checkpoint.Transport.Connections;
 
 /// <summary>The other side does not speak in frames, or in larger ones than agreed.</summary>
-public sealed class FrameException(string message) : IOException(message)
+internal sealed class FrameException(string message) : IOException(message)
 {
     /// <summary>The bytes received, beginning with the invalid length.</summary>
     public ReadOnlyMemory<byte> Unread { get; init; }

@@ -5,4 +5,4 @@ namespace Checkpoint.Transport.Inbound;
 /// <param name="SerializerId">Whose bytes it is.</param>
 /// <param name="Manifest">What kind of it; empty: it has only one.</param>
 /// <param name="Via">The path of who is asked to pass it on (a cluster client's receptionist), or empty.</param>
-public readonly record struct InboundMessage(string Path, int SerializerId, string Manifest, string Via);
+internal readonly record struct InboundMessage(string Path, int SerializerId, string Manifest, string Via);

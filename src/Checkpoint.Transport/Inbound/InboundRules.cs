@@ -8,7 +8,7 @@ namespace Checkpoint.Transport.Inbound;
 /// where nobody asks for a role (neither TLS nor a secret), everything is let in.
 /// </summary>
 /// <param name="allows">Called for each message of a client or member, on the thread that reads its connection.</param>
-public sealed class InboundRules(Func<Role, InboundMessage, bool> allows) : Setup
+internal sealed class InboundRules(Func<Role, InboundMessage, bool> allows) : Setup
 {
     internal bool Allows(Role role, InboundMessage message) => allows(role, message);
 }

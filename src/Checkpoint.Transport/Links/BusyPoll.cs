@@ -10,7 +10,7 @@ namespace Checkpoint.Transport.Links;
 /// <param name="window">How long it looks at most; zero: never.</param>
 /// <param name="clock">A real one: nothing else ends a window.</param>
 /// <param name="giveWay">Lets the threads run that wait for this core.</param>
-public sealed class BusyPoll(TimeSpan window, TimeProvider clock, Action giveWay)
+internal sealed class BusyPoll(TimeSpan window, TimeProvider clock, Action giveWay)
 {
     /// <summary>Heartbeats and single calls bring fewer inputs in a row, so a host at rest never polls.</summary>
     internal const int InARow = 8;

@@ -6,7 +6,7 @@ using Checkpoint.Transport.Tls;
 namespace Checkpoint.Transport.Links;
 
 /// <summary>Connections of a client to hosts' ports, by the rules of remoting and without an actor system.</summary>
-public sealed class ClientSockets
+internal sealed class ClientSockets
 {
     private readonly Security _security;
 

@@ -11,7 +11,7 @@ namespace Checkpoint.Transport.Links;
 /// One connection between two hosts whose sides have proved what remoting asks for. Frames as remoting's: a length of four bytes, then as many.
 /// One thread at a time reads; any may write.
 /// </summary>
-public sealed class LinkSocket : IDisposable
+internal sealed class LinkSocket : IDisposable
 {
     private const int GatheredMaxBytes = 16 * 1024;
 

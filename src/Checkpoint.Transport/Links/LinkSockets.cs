@@ -6,7 +6,7 @@ using Checkpoint.Transport.Tcp;
 namespace Checkpoint.Transport.Links;
 
 /// <summary>The connections that hosts make beside remoting's, by its rules.</summary>
-public sealed class LinkSockets : IDisposable
+internal sealed class LinkSockets : IDisposable
 {
     private readonly ThreadSockets _sockets;
     private readonly Func<string, int, ThreadSocket> _connect;

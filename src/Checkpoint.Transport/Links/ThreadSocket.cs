@@ -11,7 +11,7 @@ namespace Checkpoint.Transport.Links;
 /// A connection for threads that block: one reads <see cref="Stream"/>, and one at a time writes to it. Over TCP its sides have proved to each other
 /// what remoting asks for.
 /// </summary>
-public sealed class ThreadSocket : IDisposable
+internal sealed class ThreadSocket : IDisposable
 {
     internal ThreadSocket(Socket socket, ThreadStream raw, Stream stream, Role? peer) => (Socket, Raw, Stream, Peer) = (socket, raw, stream, peer);
 

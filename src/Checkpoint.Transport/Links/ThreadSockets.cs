@@ -7,7 +7,7 @@ namespace Checkpoint.Transport.Links;
 /// A port beside remoting's, by its rules: its address, certificates, secret and limits of handshakes. Each connection has a thread of its own from the
 /// beginning, so whoever stalls holds up nobody else.
 /// </summary>
-public sealed class ThreadSockets : IDisposable
+internal sealed class ThreadSockets : IDisposable
 {
     private readonly Listener? _listener;
     private readonly Security _security;

@@ -1,7 +1,7 @@
 namespace Checkpoint.Transport.Secrets;
 
 /// <summary>What a process that connects is to the cluster; the other side may take less from one than from another.</summary>
-public enum Role : byte
+internal enum Role : byte
 {
     /// <summary>A host of the service.</summary>
     Host = 1,

@@ -9,7 +9,7 @@ namespace Checkpoint.Transport.Secrets;
 /// The file of a <see cref="SharedSecret"/>: 64 hexadecimal digits. The first who needs it makes it; of several at once one does, and the
 /// others read what that one wrote.
 /// </summary>
-public static class SecretFile
+internal static class SecretFile
 {
     private const int FileBytesMax = 1024;
 

@@ -4,7 +4,7 @@ using Checkpoint.Transport.Tcp;
 namespace Checkpoint.Transport.Secrets;
 
 /// <summary>Finds out whether a port without TLS asks for a secret. The caller needs no secret, and is not admitted.</summary>
-public static class SecretProbe
+internal static class SecretProbe
 {
     /// <summary>Connects, starts the handshake, and closes.</summary>
     /// <returns>False also if the port cannot be reached, or does not answer within <paramref name="limit"/>.</returns>

@@ -6,7 +6,7 @@ namespace Checkpoint.Transport.Secrets;
 /// What proves that a process belongs here: 32 random bytes that are never sent. Each connection asks for a proof of it, by challenge and
 /// answer (<see cref="SecretHandshake"/>).
 /// </summary>
-public sealed class SharedSecret
+internal sealed class SharedSecret
 {
     /// <summary>Its length.</summary>
     public const int Bytes = 32;

@@ -9,7 +9,7 @@ namespace Checkpoint.Transport.Tcp;
 /// the next attempt starts after a short delay while the earlier ones go on, and the first connection wins (Happy Eyeballs, RFC 8305).
 /// </summary>
 /// <remarks>Attempts block, because a socket that was once used asynchronously wakes its reader through the runtime's event thread.</remarks>
-public static class TcpConnector
+internal static class TcpConnector
 {
     private const int AddressesMax = 16;
 

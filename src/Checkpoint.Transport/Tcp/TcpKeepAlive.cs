@@ -3,7 +3,7 @@ using System.Net.Sockets;
 namespace Checkpoint.Transport.Tcp;
 
 /// <summary>A firewall forgets an idle connection and then drops its packets. By default, the kernel notices that after 15 minutes.</summary>
-public static class TcpKeepAlive
+internal static class TcpKeepAlive
 {
     /// <summary>For connections that are made again without harm. It is below the time after which gossip's verdict evicts a host.</summary>
     public static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(6);

@@ -11,7 +11,7 @@ namespace Checkpoint.Transport.Threads;
 /// second, on the thread pool, whether anything is. What repeats is due at multiples of its interval, 100 ms at most, so that a host at rest wakes up once for all of it; the first
 /// time comes later by as much.
 /// </summary>
-public sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
+internal sealed class CoalescingScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
 {
     private static readonly TimeSpan GridOnce = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan GridMax = TimeSpan.FromMilliseconds(100);

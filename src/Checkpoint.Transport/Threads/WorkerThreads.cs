@@ -6,7 +6,7 @@ namespace Checkpoint.Transport.Threads;
 /// </summary>
 /// <param name="name">The name of the threads.</param>
 /// <param name="threadsMax">More work than this waits in a queue. With 1, work runs one item at a time.</param>
-public sealed class WorkerThreads(string name, int threadsMax)
+internal sealed class WorkerThreads(string name, int threadsMax)
 {
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(20);
 

@@ -5,7 +5,7 @@ namespace Checkpoint.Transport.Threads;
 /// they stall while an application blocks it.
 /// </summary>
 /// <param name="clock">Tells the time. It must advance by itself.</param>
-public sealed class WorkerTimers(TimeProvider clock) : TimeProvider
+internal sealed class WorkerTimers(TimeProvider clock) : TimeProvider
 {
     /// <summary>The kernel's timed waits exclude time in suspend. After a suspend, a timer is late by at most this much.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(1);

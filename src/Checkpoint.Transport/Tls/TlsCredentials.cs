@@ -7,7 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Checkpoint.Transport.Tls;
 
 /// <summary>What was read from the files of <see cref="TlsOptions"/> at one time, and whom it trusts.</summary>
-public sealed class TlsCredentials
+internal sealed class TlsCredentials
 {
     private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
     private const string ClientUsage = "1.3.6.1.5.5.7.3.2";

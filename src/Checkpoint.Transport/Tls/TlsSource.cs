@@ -4,7 +4,7 @@ namespace Checkpoint.Transport.Tls;
 /// The credentials of new connections. Those that are open keep what they began with. The files are read for each handshake: that needs no thread, and
 /// finds a renewal however it was made, also by a swapped link.
 /// </summary>
-public sealed class TlsSource
+internal sealed class TlsSource
 {
     private readonly Lock _gate = new();
     private readonly Action<string> _warn;
