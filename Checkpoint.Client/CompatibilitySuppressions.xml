@@ -1,81 +1,85 @@
 <?xml version="1.0" encoding="utf-8"?>
 <Suppressions>
-  <!-- Checkpoint.Protocol is the service's own, and no documented program uses it. -->
+  <!-- Checkpoint.Protocol is the service's own, so it has no reference assembly. -->
+  <Suppression>
+    <DiagnosticId></DiagnosticId>
+    <Left>left</Left>
+    <Right>lib/net11.0/Checkpoint.Protocol.dll</Right>
+  </Suppression>
   <Suppression>
     <DiagnosticId></DiagnosticId>
     <Left>lib/net11.0/Checkpoint.Protocol.dll</Left>
     <Right>lib/net11.0/Checkpoint.Protocol.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
+  <!-- In 0.9, applications could see it, and all of Checkpoint.Transport. Delete these entries when 0.10 is the last release. -->
+  <Suppression>
+    <DiagnosticId></DiagnosticId>
+    <Left>lib/net11.0/Checkpoint.Protocol.dll</Left>
+    <Right>right</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId></DiagnosticId>
+    <Left>lib/net11.0/Checkpoint.Transport.dll</Left>
+    <Right>lib/net11.0/Checkpoint.Transport.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
+  <Suppression>
+    <DiagnosticId></DiagnosticId>
+    <Left>lib/net11.0/Checkpoint.Transport.dll</Left>
+    <Right>ref/net11.0/Checkpoint.Transport.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
   <!-- The API of 0.1, which 0.9 still had. Delete these entries when 0.10 is the last release. -->
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Checkpoint.Client.CheckpointHandle</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Checkpoint.Client.Compatibility.LegacyCheckpointClient</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Checkpoint.Client.ObsoleteMembers</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Checkpoint.Protocol.ByteText</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Checkpoint.Protocol.GatewayClosedException</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Checkpoint.Protocol.GatewayConnection</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0001</DiagnosticId>
     <Target>T:Checkpoint.Protocol.StableHash</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Checkpoint.Client.CheckpointClientHosting.AddCheckpointClient(Microsoft.Extensions.Hosting.IHostApplicationBuilder,System.String,System.Func{Checkpoint.Client.CheckpointClientOptions,Checkpoint.Client.CheckpointClientOptions})</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Checkpoint.Client.CheckpointClientOptions.get_Hostname</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
   <Suppression>
     <DiagnosticId>CP0002</DiagnosticId>
     <Target>M:Checkpoint.Client.CheckpointClientOptions.set_Hostname(System.String)</Target>
-    <Left>lib/net11.0/Checkpoint.Client.dll</Left>
-    <Right>lib/net11.0/Checkpoint.Client.dll</Right>
     <IsBaselineSuppression>true</IsBaselineSuppression>
   </Suppression>
 </Suppressions>
