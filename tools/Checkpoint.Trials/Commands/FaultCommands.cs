@@ -79,7 +79,8 @@ internal static class FaultCommands
             Runs three supervised hosts for a long time, with a kill or a sick host every few minutes (needs the same as "sick").
             C programs write, a hot standby follows two actives, leaders take turns, and Akka shards hold leases. The nodes of
             a second Akka cluster are deployed in turn. Redis sessions expire, a consumer group works, and two backlogs rise and
-            fall. Links are reset after each fault, and a mirror follows, which is promoted in the end.
+            fall. The active of the .NET sample Charging is killed, deployed and frozen in turn.
+            Links are reset after each fault, and a mirror follows, which is promoted in the end.
             Nothing may be lost, and every host must return by itself. The third host gets no fault, and must never end.
             In a run of at least {UsageHistory.JudgedFromMinutes} minutes, it may grow from the third quarter to the last by at most
             5% of its memory, 4 descriptors, 2 threads and 10% of its store. That includes ten new keys per second, which stay.
@@ -90,7 +91,7 @@ internal static class FaultCommands
             ],
             _ =>
             [
-                NeedFirewall, NeedEtcd, NeedDelay, $"{BuildHostAndTool} Checkpoint.Deployment", BuildWriter, BuildHotStandby,
+                NeedFirewall, NeedEtcd, NeedDelay, $"{BuildHostAndTool} Checkpoint.Deployment Charging", BuildWriter, BuildHotStandby,
                 "use_machines_with_tls 4",
             ],
             options => new SoakTrial(options)),

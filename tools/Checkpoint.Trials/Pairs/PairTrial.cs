@@ -5,9 +5,6 @@ public sealed class PairTrial(TrialOptions options) : Trial(options)
 {
     private const int ReadsAtOnce = 16;
 
-    /// <summary>A timer that has not fired this long after its time is lost.</summary>
-    private static readonly TimeSpan TimerPatience = TimeSpan.FromSeconds(20);
-
     /// <summary>A standby on the socket of a frozen host cannot take over before that host has woken and restarted.</summary>
     private static readonly TimeSpan FreezeMax = TimeSpan.FromSeconds(15);
 
@@ -156,7 +153,7 @@ public sealed class PairTrial(TrialOptions options) : Trial(options)
         await ForAsync(0, timers.Count, ReadsAtOnce, async (index, cancel) =>
         {
             var (session, used) = timers[index];
-            var lost = await Wait.UntilAsync(LookAsync, ChargingInstance.Idle + TimerPatience - since.Elapsed, cancel);
+            var lost = await Wait.UntilAsync(LookAsync, StoredCharges.TimerLimit - since.Elapsed, cancel);
             if (lost is not null)
                 Report.Fault(lost);
 
@@ -180,14 +177,7 @@ public sealed class PairTrial(TrialOptions options) : Trial(options)
 
     private async Task JudgeEndAsync()
     {
-        var limit = ChargingInstance.Idle + TimerPatience;
-        if (await Wait.UntilAsync(async () => _ledger.JudgeFinalTotal(await _stored.TotalAsync()), limit, Cancel) is { } wrong)
-            Report.Fault(wrong);
-        await ForAsync(0, _sections, ReadsAtOnce, async (session, _) =>
-        {
-            if (_ledger.JudgeFinalSession(session, (await _stored.SessionAsync(session)).Counters) is { } fault)
-                Report.Fault(fault);
-        });
+        (await _stored.JudgeEndAsync(_ledger, _sections)).ForEach(Report.Fault);
         Report.Check(
             Report.Faults.Count == 0,
             $"{Report.Total("takeovers")} takeovers, {_ledger.Answered.Requests} requests, {Report.Total("repeated")} repeated, "

@@ -3,6 +3,7 @@ using Checkpoint.Trials.Carrier;
 using Checkpoint.Trials.Deployments;
 using Checkpoint.Trials.Faults;
 using Checkpoint.Trials.Leases;
+using Checkpoint.Trials.Pairs;
 using Checkpoint.Trials.Partitions;
 using Checkpoint.Trials.Redis;
 using Checkpoint.Trials.Sickness;
@@ -54,6 +55,8 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         var nodes = await StartShardsAsync();
         var events = new ConcurrentQueue<string[]>();
         var application = await StartApplicationAsync(events);
+        var pair = Own(new SoakPair(Options, Report, [Spared, relay], Cancel));
+        await pair.StartAsync();
         var sessions = new ExpiringSessions();
         var group = new GroupJobs();
 
@@ -62,6 +65,7 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
             ReportFailureAsync(WatchUsageAsync(sparedEnd)),
             ReportFailureAsync(InjectFaultsAsync(leaders, calls)),
             ReportFailureAsync(DeployAsync(application, events)),
+            ReportFailureAsync(ChargeAsync(pair)),
             ReportFailureAsync(RepeatAsync(sessions.StepAsync, () => IsOver)),
             ReportFailureAsync(RepeatAsync(group.StepAsync, () => IsOver)),
             ReportFailureAsync(CycleBacklogAsync("list")),
@@ -197,6 +201,32 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         var unreachable = events.Count(words => words[0] == "unreachable");
         Check(unreachable == 0, $"{unreachable} Akka nodes were marked unreachable in {Report.Total("replaced")} deployments");
         Check(Report.Total("lost") == 0, $"{Report.Total("lost")} of {Report.Total("acknowledged")} changes of deployed actors are lost");
+    }
+
+    private async Task ChargeAsync(SoakPair pair)
+    {
+        await Task.WhenAll(pair.CallAsync(new Random(Options.Number("seed"))), TakeOverAsync(pair));
+        await pair.JudgeAsync(await ConnectAsync(Spared.QuietOptions));
+    }
+
+    /// <summary>This period too differs from that of the faults.</summary>
+    private async Task TakeOverAsync(SoakPair pair)
+    {
+        var period = Options.Number("every") * 0.7;
+        try
+        {
+            for (var round = 0; round * period < Minutes * 60 && !IsOver; round++)
+            {
+                await PauseUntilAsync(round * period);
+                await pair.TakeOverAsync(round);
+            }
+
+            await PauseUntilAsync(Minutes * 60);
+        }
+        finally
+        {
+            pair.EndCalls();
+        }
     }
 
     private async Task StartWritersAsync(TrialHost relay)
