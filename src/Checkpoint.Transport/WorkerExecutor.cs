@@ -7,7 +7,8 @@ namespace Checkpoint.Transport.Threads;
 /// An executor for Akka's dispatchers that does not use the thread pool. All dispatchers of the process that name it share its threads. It
 /// keeps none while they are idle, where Akka's fork-join executor keeps several for each dispatcher.
 /// </summary>
-internal sealed class WorkerExecutor(Config config, IDispatcherPrerequisites prerequisites) : ExecutorServiceConfigurator(config, prerequisites)
+internal sealed class WorkerExecutor(Config config, IDispatcherPrerequisites prerequisites)
+    : ExecutorServiceConfigurator(config, prerequisites)
 {
     private const string Name = "\"Checkpoint.Transport.Threads.WorkerExecutor, Checkpoint.Transport\"";
 
