@@ -247,10 +247,23 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
             await PauseUntilAsync(minute * 60);
             if (sparedEnd.IsCompleted)
                 throw new TrialException($"{Spared.Name} has ended in minute {minute}; see {Spared.LogFile}");
-            usage.Add(Usage.Of(Spared));
+            usage.Add(await UsageWithoutRelayedAsync());
         }
 
         usage.Judge();
+    }
+
+    /// <summary>Each session behind a relay takes a thread and a descriptor, and a fault decides which host has it from then on.</summary>
+    private async Task<Usage> UsageWithoutRelayedAsync()
+    {
+        var usage = Usage.Of(Spared);
+        var status = await Wait.RetryAsync(
+            () => Spared.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), Cancel),
+            Wait.IsOutage,
+            Patience,
+            Cancel);
+        var relayed = status.Sessions.Count(session => session.ClientName.Contains(" at relay", StringComparison.Ordinal));
+        return usage with { Threads = usage.Threads - relayed, Descriptors = usage.Descriptors - relayed };
     }
 
     private async Task InjectFaultsAsync(Leaders leaders, CallLoad calls)
