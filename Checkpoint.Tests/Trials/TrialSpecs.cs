@@ -233,6 +233,7 @@ public sealed class CarrierTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     public Task Carrier() => RunAsync(Small, "\n22 events, 0 faults");
 
     [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with the C library of 0.9")]
+    [Trait("Category", "Release")]
     public Task Old_library() => RunAsync(
         $"{Small} --layouts relays --old-library "
         + "--events burst,sigstop,busy,rolling-restart,standby-relay,active-relay,stop-all,kill-standby,kill-active",
@@ -243,6 +244,7 @@ public sealed class CarrierTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
         $"{Small} --layouts hosts --old-hosts --lease 20000 --events burst,sigstop,busy,kill-standby,takeover", "\n6 events, 0 faults");
 
     [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with hosts and relays of 0.9")]
+    [Trait("Category", "Release")]
     public Task Old_relays() => RunAsync(
         $"{Small} --layouts relays --old-hosts --lease 20000 --events sigstop,standby-relay,active-relay", "\n4 events, 0 faults");
 }
