@@ -12,8 +12,8 @@ internal sealed class DiskCheckpoint(IncarnationState state, SaveLevel level)
 
     public SaveLevel Level => level;
 
-    /// <summary>The content after each sequence.</summary>
-    public Dictionary<long, string> Contents { get; } = [];
+    /// <summary>The content after each sequence. A host that joins can save the empty table before the creation is committed.</summary>
+    public Dictionary<long, string> Contents { get; } = new() { [0] = "" };
 
     /// <summary>For the first sequence of each branch, the sequence that it was restored from.</summary>
     public Dictionary<long, long> Bases { get; } = [];
