@@ -198,8 +198,10 @@ public sealed class SoakTrial(TrialOptions options) : SupervisedTrial(options)
         await PauseUntilAsync(Minutes * 60);
         await application.CheckActorsAsync();
         await application.CheckSingletonAsync();
-        var unreachable = events.Count(words => words[0] == "unreachable");
-        Check(unreachable == 0, $"{unreachable} Akka nodes were marked unreachable in {Report.Total("replaced")} deployments");
+        var unreachable = events.Where(words => words[0] == "unreachable").Select(words => string.Join(' ', words[1..])).ToList();
+        Check(
+            unreachable.Count == 0,
+            $"Akka nodes that were marked unreachable in {Report.Total("replaced")} deployments: [{string.Join(", ", unreachable)}]");
         Check(Report.Total("lost") == 0, $"{Report.Total("lost")} of {Report.Total("acknowledged")} changes of deployed actors are lost");
     }
 
