@@ -122,6 +122,9 @@ public sealed class CacheMemorySpecs : IAsyncLifetime
         await using var cluster = HostCluster.Of(2);
         cluster.Program = (await LastBuild.GetAsync()).Host;
         cluster.Settings.Add($"checkpoint.replication.memory-max={MemoryMax}b");
+
+        // With rare heartbeats, the primary runs out of credit while the hosts still have room.
+        cluster.Settings.Add("checkpoint.replication.heartbeat=300ms");
         await cluster.StartAllAsync();
         await using var client = await CheckpointClient.ConnectAsync(new CheckpointClientOptions { SocketPath = cluster.SocketPath(0) });
         await using var server = new CacheServer(client, "cache");

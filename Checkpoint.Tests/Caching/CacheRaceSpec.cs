@@ -18,6 +18,9 @@ public sealed class CacheRaceSpec(SharedCluster cluster) : IDisposable
     private const string Read = nameof(ICheckpoint.TryReadSectionAsync);
     private const string Move = nameof(ICheckpoint.TrySetExpirationAsync);
 
+    private static readonly (string Call, Action Happens) RefusedWrite =
+        (nameof(ICheckpoint.SetAsync), () => throw Fault(AisStatus.NoResources));
+
     private readonly CheckpointName _name = Name("race");
     private readonly Queue<(string Call, Action Happens)> _script = new();
 
@@ -90,6 +93,30 @@ public sealed class CacheRaceSpec(SharedCluster cluster) : IDisposable
         await server.Cache.SetAsync("key", [1], Hour);
 
         Assert.Equal([1], await server.Cache.GetAsync("key"));
+    }
+
+    [Fact(DisplayName = "A write that is refused until the next heartbeat brings credit succeeds, although there is nothing to evict")]
+    public async Task Waits_for_credit()
+    {
+        await using var server = Interrupted([.. Enumerable.Repeat(RefusedWrite, 5)]);
+
+        await server.Cache.SetAsync("key", [1], Hour);
+
+        Assert.Equal([1], await server.Cache.GetAsync("key"));
+    }
+
+    [Fact(DisplayName = "After one write has waited in vain, refused writes fail at once for a while, so that they do not queue up")]
+    public async Task Waits_once()
+    {
+        await using var server = Interrupted([.. Enumerable.Repeat(RefusedWrite, 100)]);
+        await Assert.ThrowsAsync<CheckpointException>(() => server.Cache.SetAsync("key", [1], Hour));
+        var left = _script.Count;
+
+        await Assert.ThrowsAsync<CheckpointException>(() => server.Cache.SetAsync("key", [1], Hour));
+
+        Assert.Equal(left - 2, _script.Count);
+        server.Clock.Ahead = TimeSpan.FromMinutes(1);
+        await server.Cache.SetAsync("key", [1], Hour);
     }
 
     private static CheckpointException Fault(AisStatus status) => new(status, "a test");

@@ -7,22 +7,31 @@ namespace Checkpoint.Caching;
 /// Holds writes back while room is made for them: a cache evicts, it does not fail. It works on a thread of its own, since synchronous
 /// callers wait for it.
 /// </summary>
-internal sealed class CacheRoom(SharedCheckpoint shared, CacheEviction eviction)
+internal sealed class CacheRoom(SharedCheckpoint shared, CacheEviction eviction, TimeProvider clock)
 {
     /// <summary>Of one write. Each further round needs others who took the room that was made for it.</summary>
     private const int RoundsMax = 8;
 
-    /// <summary>The primary learns of freed memory from the other hosts' heartbeats. These pauses add up to a second.</summary>
+    /// <summary>
+    /// The primary learns of free memory from the other hosts' heartbeats, so a burst can be refused while there is room. These pauses
+    /// add up to a second.
+    /// </summary>
     private const int PausesMax = 50;
 
     /// <summary>If a write is still refused after this many pauses, another one may have taken the room that was made for it.</summary>
     private const int PausesPerEviction = 20;
+
+    /// <summary>After a write has waited in vain, others wait only for an eviction for this long. Otherwise they would queue up.</summary>
+    private static readonly TimeSpan FailFastTime = TimeSpan.FromSeconds(10);
 
     /// <summary>One caller at a time, so the others find that there is room.</summary>
     private readonly WorkerThreads _turn = new("cache eviction", 1);
     private readonly Lock _gate = new();
     private Task _look = Task.CompletedTask;
     private long _left; // To write until the next look. Nobody knows what is there when a server begins.
+    private long? _gaveUpAt;
+
+    private bool FailsFast => _gaveUpAt is { } time && clock.GetElapsedTime(time) < FailFastTime;
 
     /// <summary>Makes room before the write when this server has written its allowance, and after a refusal for lack of room.</summary>
     public async ValueTask<bool> WriteAsync(ICheckpoint checkpoint, long bytes, Func<ValueTask> write, CancellationToken cancel)
@@ -101,7 +110,10 @@ internal sealed class CacheRoom(SharedCheckpoint shared, CacheEviction eviction)
             var isFirst = pauses == 0;
             var hasFreed = pauses++ % PausesPerEviction == 0
                 && await eviction.TryFreeHostsAsync(checkpoint, footprint).ConfigureAwait(false);
-            return isFirst ? hasFreed : pauses <= PausesMax;
+            if (pauses <= PausesMax)
+                return !isFirst || hasFreed || !FailsFast;
+            _gaveUpAt = clock.GetTimestamp();
+            return false;
         }
     }
 }

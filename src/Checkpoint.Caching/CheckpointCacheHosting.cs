@@ -87,7 +87,7 @@ public static class CheckpointCacheHosting
         var client = services.GetRequiredService<ICheckpointClient>();
         var census = new CacheCensus(client, log);
         var uses = new AccessRecorder(shared, options, census, log);
-        var room = new CacheRoom(shared, new CacheEviction(client, options, census, uses, log));
+        var room = new CacheRoom(shared, new CacheEviction(client, options, census, uses, log), ClockOf(services));
         return new(new CacheEntries(shared, room, uses, options.MaxEntrySize, ClockOf(services), log));
     }
 
