@@ -16,6 +16,7 @@ public sealed class FailedSyncSpecs : IAsyncLifetime
     {
         _cluster.Settings.Add("checkpoint.store.level=background");
         _host = await _cluster.RunAsync(0);
+        await _cluster.SaveAsync(0, "unsaved");
     }
 
     public async Task DisposeAsync()
@@ -31,7 +32,7 @@ public sealed class FailedSyncSpecs : IAsyncLifetime
         var log = Directory.GetFiles(_cluster.Directory, "*-wal", SearchOption.AllDirectories).Single(file => !file.Contains("content.db"));
         await FailSyncsAsync(log);
 
-        await _cluster.SaveAsync(0, "unsaved");
+        await OverwriteAsync();
 
         Assert.Equal(HostExit.Unsaved, await _host.StopAsync());
         Assert.Contains(_host.Log, line => line.Contains($"The store cannot be written: {log} cannot be synced: Input/output error"));
@@ -44,11 +45,14 @@ public sealed class FailedSyncSpecs : IAsyncLifetime
         await FailSyncsAsync(store);
         File.Delete(Path.Combine(store, "content.db"));
 
-        await _cluster.SaveAsync(0, "unsaved");
+        await OverwriteAsync();
 
         Assert.Equal(HostExit.Unsaved, await _host.StopAsync());
         Assert.Contains(_host.Log, line => line.Contains($"{store} cannot be synced: Input/output error"));
     }
+
+    /// <summary>The host may notice the failure before the call arrives, and then refuses whatever would make its content grow.</summary>
+    private Task OverwriteAsync() => _cluster.SaveAsync(0, "unsaved");
 
     private async Task FailSyncsAsync(string path)
     {
