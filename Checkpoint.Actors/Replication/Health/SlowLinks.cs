@@ -1,10 +1,11 @@
+using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>Raises an alarm for the links that were too slow in half of the recent periods, so also for one that loses packets.</summary>
-internal sealed class SlowLinks(MachineContext context, LinkDelays delays)
+internal sealed class SlowLinks(MachineContext context, Heartbeats heartbeats, LinkDelays delays)
 {
     public const string FarAwayAdvice = "If a host is far away on purpose, run a mirror there instead, or raise checkpoint.replication.delay-max on all hosts";
 
@@ -20,7 +21,10 @@ internal sealed class SlowLinks(MachineContext context, LinkDelays delays)
         _history.Enqueue([.. delays.Links.Where(link => link.Delay > context.Options.Health.DelayMax)]);
         if (_history.Count > PeriodsKept)
             _history.Dequeue();
-        var slow = delays.Links.Select(TextIfSlow).OfType<string>().ToList();
+
+        // A host that does not answer at all is reported as missing.
+        var links = delays.Links.Where(link => heartbeats.IsHeard(link.One) && heartbeats.IsHeard(link.Other));
+        var slow = links.Select(TextIfSlow).OfType<string>().ToList();
         Alarm = slow.Count == 0 ? null : new(
             Alarm.LinkSlow,
             $"commits are slow, because the round trip takes {string.Join(", and ", slow)}",

@@ -108,7 +108,7 @@ public sealed partial class HostMachine
         _claims = new PrimaryClaims(_context, _keeper, _replicas, _recovery, _requests, _controls, _drain);
         _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery) { FindUnsaved = FindUnsaved };
         _notes = new EntityNotes(_context, _replicas);
-        _slowLinks = new SlowLinks(_context, _delays);
+        _slowLinks = new SlowLinks(_context, _heartbeats, _delays);
         _stuck = new StuckCommits(_context, _keeper, _replicas, _barriers, _delays);
         _verdicts = new SlowVerdicts(_context, _keeper, _heartbeats, _delays, host => ReportOf(host).Readiness);
         _leave = new SlowLeave(_context, _keeper, LastReplicasHere);
