@@ -147,9 +147,9 @@ public sealed class DoctorSpecs : IAsyncLifetime
                 the clocks of the hosts are 1.5 s apart: sections expire by the primary's clock
                   next: run chrony or another NTP client on every machine; 'checkpoint status' shows whose clock it is
                 node3 at 127.0.0.1:4713 is missing since 2023-11-14T22:13:20.000Z
-                  next: start it again; if it is gone for good: checkpoint drain node3
+                  next: start node3 again, unless you have given the machine up. In that case leave it off, and use 'checkpoint cluster replace' or 'checkpoint drain node3'
                 node2 at 127.0.0.1:4712 is missing since 2023-11-14T22:13:21.500Z
-                  next: start it again; if it is gone for good: checkpoint drain node2
+                  next: start node2 again, unless you have given the machine up. In that case leave it off, and use 'checkpoint cluster replace' or 'checkpoint drain node2'
                 note: checkpoint.gateway.clients-max is lowered from its default 512 to 64: RLIMIT_NOFILE = 512
                   next: raise that limit (systemd: LimitNOFILE=, TasksMax=, MemoryMax=) and start the host again, or set the key to what can be had
 

@@ -5,6 +5,10 @@ namespace Checkpoint.Host.Journal;
 /// <summary>Turns the status of etcd's members into an alarm for the operator. Pure.</summary>
 public static class EtcdHealth
 {
+    /// <summary>After a repair, the members that were left out still count each other, and would form a second cluster.</summary>
+    private const string MissingMemberAdvice = "if 'etcdctl member list' still shows it, start it before another one fails. "
+        + "Otherwise leave its machine off, and replace it as THREE-MACHINES.md says";
+
     /// <param name="writeFailure">Why a write that changes nothing has failed.</param>
     /// <returns>Null if nothing is wrong.</returns>
     public static Alarm? Evaluate(IReadOnlyList<Member> members, string? writeFailure = null)
@@ -14,8 +18,8 @@ public static class EtcdHealth
             return new(
                 Alarm.JournalWithoutQuorum,
                 $"etcd has no quorum, or cannot be reached: {missing}. No failover is possible",
-                "start a majority of its members, and check the network, checkpoint.journal.etcd and the certificates. "
-                + "TROUBLESHOOTING.md has the steps for machines that are lost for good",
+                "start a majority of its members, but none that you have given up. Check the network, checkpoint.journal.etcd "
+                + "and the certificates. TROUBLESHOOTING.md has the steps for machines that are lost for good",
                 []);
         var majority = MajorityCluster(members, members.Count);
         if (majority != 0 && members.Where(member => member.Cluster != 0 && member.Cluster != majority).ToList() is [_, ..] strays)
@@ -32,7 +36,7 @@ public static class EtcdHealth
                 []);
         if (members.SelectMany(member => member.Errors).FirstOrDefault() is { } error)
             return Degraded($"etcd reports {error.Trim()}", "if it is out of space, no failover is possible: run etcdctl compact, defrag and alarm disarm");
-        return missing.Length == 0 ? null : Degraded($"a member of etcd is missing: {missing}", "start or replace it before another one fails");
+        return missing.Length == 0 ? null : Degraded($"a member of etcd is missing: {missing}", MissingMemberAdvice);
     }
 
     /// <returns>The id of the cluster that more than half of all endpoints belong to; 0 if these answers show none.</returns>

@@ -38,7 +38,8 @@ public sealed class EtcdClusterSpecs : IAsyncLifetime
         _etcd.Members.Kill((leader + 1) % 3);
         await cluster.ShowsAsync(1, "alarm etcd has no quorum");
         await cluster.ShowsAsync(1, "journal etcd, unavailable: failovers and joins wait; all calls continue");
-        Assert.Contains("etcd has no quorum", await DoctorAsync(cluster, 1), StringComparison.Ordinal);
+        var findings = (await DoctorAsync(cluster, 1)).Split('\n');
+        Assert.Single(findings, line => line.StartsWith("etcd has no quorum", StringComparison.Ordinal) || line.Contains("the journal"));
         await cluster.SaveAsync(2, "without");
         Assert.Equal(CliExit.Ok, (await cluster.CommandAsync(1, "unlink", "safCkpt=gone")).ExitCode);
 

@@ -40,4 +40,13 @@ public sealed class RegisterOptionsTests
         Assert.StartsWith("c is not in the etcd cluster", EtcdHealth.Evaluate([.. healthy, new("c", null, 2, [])])!.What, StringComparison.Ordinal);
         Assert.True(EtcdHealth.Evaluate([.. healthy, new("c", null, 1, ["alarm:NOSPACE "])]) is { Kind: Alarm.JournalDegraded, What: "etcd reports alarm:NOSPACE", StopsService: false });
     }
+
+    [Fact(DisplayName = "No alarm advises starting a member of etcd that a repair has left out")]
+    public void Lost_members()
+    {
+        EtcdHealth.Member[] lost = [new("b", "no answer", 0, []), new("c", "no answer", 0, [])];
+
+        Assert.StartsWith("if 'etcdctl member list' still shows it,", EtcdHealth.Evaluate([new("a", null, 1, []), .. lost])!.Advice);
+        Assert.Contains("but none that you have given up", EtcdHealth.Evaluate([new("a", "no answer", 0, []), .. lost])!.Advice);
+    }
 }

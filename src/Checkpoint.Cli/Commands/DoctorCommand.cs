@@ -31,7 +31,10 @@ public static class DoctorCommand
         if (ofHost is null && file is null && libraries.Count + ofLibraries.Count == 0 && client is null)
             throw new CliFailure(ExitCode.Unreachable, NoHost.What, NoHost.Next);
         var ofFile = file is null ? [] : (await HostProgram.AskAsync(invocation.Terminal, program, ["--config", file, "--doctor"], cancel)).Said;
-        List<Finding> findings = [.. ofHost ?? [], .. ofFile.Select(FindingOf)];
+
+        // The running host and the check of its file can each find the same fault, in words that differ.
+        var advised = (ofHost ?? []).Select(known => known.Next).ToHashSet();
+        List<Finding> findings = [.. ofHost ?? [], .. ofFile.Select(FindingOf).Where(found => !advised.Contains(found.Next))];
         var notes = findings.FindAll(finding => finding.IsNote);
         findings.RemoveAll(finding => finding.IsNote);
         var isAway = ofHost is null && findings.Count == 0;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Checkpoint.Cli.Connection;
+using Checkpoint.Cli.Hosts;
 using Checkpoint.Cli.Output;
 using Checkpoint.Cli.Views;
 
@@ -141,6 +142,6 @@ public static class StatusCommand
             ExitCode.HostsMissing,
             $"{hosts} are there, {expected} were expected{(names.Count > 0 ? $"; missing: {string.Join(", ", names)}" : "")}",
             slow is not null && names.Count <= 1 ? slow.Advice
-            : names.Count > 0 ? $"start {string.Join(" and ", names)} again. To remove one permanently: checkpoint drain {names[0]}" : "start the others, and see their logs if they run");
+            : names.Count > 0 ? MissingHosts.AdviceFor(names) : "start the others, and see their logs if they run");
     }
 }

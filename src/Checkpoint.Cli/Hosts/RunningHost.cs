@@ -51,8 +51,9 @@ public static class RunningHost
         var status = await link.AskAsync<SessionProtocol.NodeStatus>(new SessionProtocol.GetNodeStatus(), cancel);
         if (!status.Serving)
             findings.Add(new($"{status.NodeName} runs and does not serve", "'checkpoint status' shows what it is waiting for"));
-        if (status.JournalAway)
-            findings.Add(new("the journal does not answer: nothing can be created or unlinked", "check the database server, or the disk of the SQLite file"));
+        var alarms = await link.AskAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
+        if (status.JournalAway && !alarms.Rows.Any(alarm => alarm.Kind == Alarm.JournalWithoutQuorum))
+            findings.Add(new("the journal does not answer: nothing can be created or unlinked", "check its server, or the disk of its file"));
         var clocks = await link.AskAsync<SessionProtocol.NodeClocks>(new SessionProtocol.GetNodeClocks(), cancel);
         if (new ClocksView(status.Host, clocks.Rows).Warning is { } apart)
             findings.Add(new($"the clocks of the hosts are {apart}", "run chrony or another NTP client on every machine; 'checkpoint status' shows whose clock it is"));
@@ -66,11 +67,8 @@ public static class RunningHost
         var missing = await link.AskAsync<SessionProtocol.NodeMissing>(new SessionProtocol.GetNodeMissing(), cancel);
         findings.AddRange(missing.Rows.Select(host => new Finding(
             $"{host.NodeName} at {host.Host.Address} is missing since {DurationText.OfTime(host.Since)}",
-            status.Serving
-                ? $"start it again; if it is gone for good: checkpoint drain {host.NodeName}"
-                : "start it again; if it is gone for good, 'checkpoint status' says what to do")));
+            status.Serving ? MissingHosts.AdviceFor(host.NodeName) : "'checkpoint status' says what to do")));
         var losses = await link.AskAsync<SessionProtocol.NodeLoss>(new SessionProtocol.GetNodeLoss(), cancel);
-        var alarms = await link.AskAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
         findings.AddRange(alarms.Rows
             .Where(alarm => alarm.Kind != Alarm.ClocksDiffer)
             .Select(alarm => new Finding(alarm.What, alarm.Advice)));
