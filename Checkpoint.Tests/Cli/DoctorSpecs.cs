@@ -138,18 +138,19 @@ public sealed class DoctorSpecs : IAsyncLifetime
     [Fact(DisplayName = "Of a host that runs, doctor finds clocks that are apart, limits that it had to lower, and who is missing")]
     public async Task Running()
     {
+        const string GivenUp = "unless you have given the machine up. In that case leave it off";
         await using var host = FakeGateway.Answering(Samples.Answer);
 
         var run = await CliRun.OfAsync("doctor", "--socket", host.Path);
 
         Assert.Equal(
-            (ExitCode.Refused, """
+            (ExitCode.Refused, $"""
                 the clocks of the hosts are 1.5 s apart: sections expire by the primary's clock
                   next: run chrony or another NTP client on every machine; 'checkpoint status' shows whose clock it is
                 node3 at 127.0.0.1:4713 is missing since 2023-11-14T22:13:20.000Z
-                  next: start node3 again, unless you have given the machine up. In that case leave it off, and use 'checkpoint cluster replace' or 'checkpoint drain node3'
+                  next: start node3 again, {GivenUp}, and use 'checkpoint cluster replace' or 'checkpoint drain node3'
                 node2 at 127.0.0.1:4712 is missing since 2023-11-14T22:13:21.500Z
-                  next: start node2 again, unless you have given the machine up. In that case leave it off, and use 'checkpoint cluster replace' or 'checkpoint drain node2'
+                  next: start node2 again, {GivenUp}, and use 'checkpoint cluster replace' or 'checkpoint drain node2'
                 note: checkpoint.gateway.clients-max is lowered from its default 512 to 64: RLIMIT_NOFILE = 512
                   next: raise that limit (systemd: LimitNOFILE=, TasksMax=, MemoryMax=) and start the host again, or set the key to what can be had
 

@@ -75,7 +75,12 @@ public sealed class StatusListShowTests
     [InlineData(2, 0, ExitCode.Ok, "")]
     [InlineData(1, 0, ExitCode.Ok, "")]
     [InlineData(3, 0, ExitCode.HostsMissing, "2 of 2 hosts are there, 3 were expected\n  next: start the others, and see their logs if they run")]
-    [InlineData(1, 1, ExitCode.HostsMissing, "2 of 3 hosts are there, 1 were expected; missing: node3\n  next: start node3 again, unless you have given the machine up. In that case leave it off, and use 'checkpoint cluster replace' or 'checkpoint drain node3'")]
+    [InlineData(
+        1,
+        1,
+        ExitCode.HostsMissing,
+        "2 of 3 hosts are there, 1 were expected; missing: node3\n  next: start node3 again, unless you have given the machine up. "
+        + "In that case leave it off, and use 'checkpoint cluster replace' or 'checkpoint drain node3'")]
     public async Task Expected(int expected, int missing, int exitCode, string error)
     {
         SessionProtocol.MissingRow[] rows = [.. Enumerable.Repeat(new SessionProtocol.MissingRow("node3", new HostId("127.0.0.1:4713", 9), 1, HasLeft: false), missing)];

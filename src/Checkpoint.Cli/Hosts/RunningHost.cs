@@ -53,7 +53,9 @@ public static class RunningHost
             findings.Add(new($"{status.NodeName} runs and does not serve", "'checkpoint status' shows what it is waiting for"));
         var alarms = await link.AskAsync<SessionProtocol.NodeAlarms>(new SessionProtocol.GetNodeAlarms(), cancel);
         if (status.JournalAway && !alarms.Rows.Any(alarm => alarm.Kind == Alarm.JournalWithoutQuorum))
-            findings.Add(new("the journal does not answer: nothing can be created or unlinked", "check its server, or the disk of its file"));
+            findings.Add(new(
+                "the journal does not answer: nothing can be created or unlinked",
+                "check its server, or the disk of its file"));
         var clocks = await link.AskAsync<SessionProtocol.NodeClocks>(new SessionProtocol.GetNodeClocks(), cancel);
         if (new ClocksView(status.Host, clocks.Rows).Warning is { } apart)
             findings.Add(new($"the clocks of the hosts are {apart}", "run chrony or another NTP client on every machine; 'checkpoint status' shows whose clock it is"));
