@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Checkpoint.Cli;
 using Checkpoint.Cli.Clusters;
 using Checkpoint.Tests.Tidy;
 using Microsoft.Extensions.Time.Testing;
@@ -82,7 +83,7 @@ internal sealed class FakeMachine : ILocalSystem
         });
     }
 
-    public Task<(int ExitCode, string Output)> RunAsync(params string[] command) => Task.FromResult(command switch
+    public async Task<(int ExitCode, string Output)> RunAsync(params string[] command) => command switch
     {
         _ when command.Contains(FailingArgument) => (1, "it failed"),
         [_, "--config", var file, "--shared-settings"] => SharedSettingsOf(file.StartsWith("/etc/", StringComparison.Ordinal) ? Root + file : file),
@@ -91,8 +92,9 @@ internal sealed class FakeMachine : ILocalSystem
         [.., "--property=UnitFileState", _] => (0, UnitFileState),
         [_, "mirror", "status", "--json"] => (6, """{"state":"copying"}"""),
         ["systemctl", var verb, .., var unit] => (0, Control(verb, unit)),
+        [_, "status", .. var options, "--socket", _] => await StatusAsync(options),
         _ => (0, ""),
-    });
+    };
 
     public IReadOnlyList<IPAddress> AddressesOf(string name) => Names.TryGetValue(name, out var address) ? [IPAddress.Parse(address)] : [];
 
@@ -124,6 +126,13 @@ internal sealed class FakeMachine : ILocalSystem
     {
         _clock.Advance(TimeSpan.FromSeconds(1));
         return Task.CompletedTask;
+    }
+
+    /// <summary>The cluster is whole, but the real command must accept the options.</summary>
+    private async Task<(int ExitCode, string Output)> StatusAsync(string[] options)
+    {
+        var run = await CliRun.OfAsync(["status", .. options, "--socket", $"{Root}/no-host"]);
+        return run.ExitCode == ExitCode.Unreachable ? (0, "") : (run.ExitCode, run.Error);
     }
 
     private static (int ExitCode, string Output) SharedSettingsOf(string file) => File.Exists(file)

@@ -135,7 +135,7 @@ internal sealed class HostSetup(InstallPlan plan, string tool, bool allowsMissin
     /// <summary>A bundle is the remedy for the ignored alarms, and a restart of the host leaves etcd running.</summary>
     private async Task RequireWholeClusterAsync()
     {
-        string[] ignored = [Alarm.UsersDiffer, Alarm.JournalDegraded, Alarm.CertificateExpiring];
+        string[] ignored = [Alarm.UsersDiffer, Alarm.JournalDegraded, Alarm.CertificateExpired];
         string[] expected = allowsMissing ? ["--expect", "2", "--ignore", "missing"] : ["--expect", $"{ClusterPlan.MachinesMin}"];
         var status = await plan.Local.RunAsync(
             [tool, "status", .. expected, .. ignored.Select(kind => $"--ignore={kind}"), "--socket", "/run/checkpoint/checkpoint.sock"]);
