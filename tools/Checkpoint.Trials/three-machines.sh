@@ -162,6 +162,19 @@ run_section() { # heading, a script of sed that adapts the section
   run_page <(sed -n "/^## $1\$/,/^## /{/^## \|^<!--/!p}" docs/{THREE-MACHINES,TROUBLESHOOTING,MIRROR}.md | sed "$2")
 }
 
+# Restarts of its own host have moved the leader before, so only the lines that the logs gain from now on count.
+remember_leader() {
+  local name
+  for name in ckpt-a ckpt-b; do inside "$name" "cp /var/log/count /var/log/count.before"; done
+  counted=$(inside ckpt-a "checkpoint get safCkpt=demo count")
+}
+
+expect_same_leader() {
+  local name
+  for name in ckpt-a ckpt-b; do run_step "$name" "! diff /var/log/count{.before,} | grep 'lost leadership'"; done
+  run_step ckpt-a "[ \$(checkpoint get safCkpt=demo count) -gt $counted ]"
+}
+
 bring_back() { # machines
   local name
   for name in "$@"; do
