@@ -138,7 +138,7 @@ public sealed class DoctorSpecs : IAsyncLifetime
     [Fact(DisplayName = "Of a host that runs, doctor finds clocks that are apart, limits that it had to lower, and who is missing")]
     public async Task Running()
     {
-        const string GivenUp = "unless you have given the machine up. In that case leave it off";
+        const string GivenUp = "but no machine that you have given up. Leave such a machine off";
         await using var host = FakeGateway.Answering(Samples.Answer);
 
         var run = await CliRun.OfAsync("doctor", "--socket", host.Path);

@@ -79,11 +79,20 @@ public sealed class StatusListShowTests
         1,
         1,
         ExitCode.HostsMissing,
-        "2 of 3 hosts are there, 1 were expected; missing: node3\n  next: start node3 again, unless you have given the machine up. "
-        + "In that case leave it off, and use 'checkpoint cluster replace' or 'checkpoint drain node3'")]
+        "2 of 3 hosts are there, 1 were expected; missing: node3\n  next: start node3 again, but no machine that you have given up. "
+        + "Leave such a machine off, and use 'checkpoint cluster replace' or 'checkpoint drain node3'")]
+    [InlineData(
+        1,
+        2,
+        ExitCode.HostsMissing,
+        "2 of 4 hosts are there, 1 were expected; missing: node3, node4\n"
+        + "  next: start node3 and node4 again, but no machine that you have given up. "
+        + "Leave such a machine off, and use 'checkpoint cluster replace' or 'checkpoint drain' with the name of its host")]
     public async Task Expected(int expected, int missing, int exitCode, string error)
     {
-        SessionProtocol.MissingRow[] rows = [.. Enumerable.Repeat(new SessionProtocol.MissingRow("node3", new HostId("127.0.0.1:4713", 9), 1, HasLeft: false), missing)];
+        var rows = Enumerable.Range(3, missing)
+            .Select(number => new SessionProtocol.MissingRow($"node{number}", new HostId($"127.0.0.1:471{number}", 9), 1, HasLeft: false))
+            .ToArray();
         await using var host = FakeGateway.Answering(command => command is SessionProtocol.GetNodeMissing ? new SessionProtocol.NodeMissing(rows) : Samples.Answer(command));
 
         var run = await CliRun.OfAsync("status", "--expect", $"{expected}", "--socket", host.Path);
@@ -324,11 +333,10 @@ public sealed class StatusListShowTests
         var run = await CliRun.OfAsync("status", "--socket", host.Path);
 
         Assert.Equal(
-            """
-            checkpoint: node1 does not serve: of the 3 hosts of its view node2 and node3 do not answer
-              next: start 1 of them again, and do not stop node1: it may be the last that has the content. If they run, repair the network. Only if they are switched off for good: checkpoint force node2 node3
-
-            """,
+            "checkpoint: node1 does not serve: of the 3 hosts of its view node2 and node3 do not answer\n"
+            + "  next: start 1 of them again, but no machine that you have given up. "
+            + "Do not stop node1: it may be the last that has the content. If they run, repair the network. "
+            + "Only if they are switched off for good: checkpoint force node2 node3\n",
             run.Error);
         Assert.Equal(ExitCode.NotServing, run.ExitCode);
     }

@@ -131,7 +131,10 @@ public static class StatusCommand
             : new CliFailure(
                 ExitCode.NotServing,
                 $"{status.NodeName} does not serve: of the {hosts.Count} hosts of its view {string.Join(" and ", silent)} do not answer",
-                $"start {(wanted == silent.Count ? "what does not run" : $"{wanted} of them")} again, and do not stop {status.NodeName}: it may be the last that has the content. If they run, repair the network. Only if they are switched off for good: checkpoint force {string.Join(' ', silent)}");
+                $"start {(wanted == silent.Count ? "what does not run" : $"{wanted} of them")} again, "
+                + "but no machine that you have given up. "
+                + $"Do not stop {status.NodeName}: it may be the last that has the content. If they run, repair the network. "
+                + $"Only if they are switched off for good: checkpoint force {string.Join(' ', silent)}");
     }
 
     /// <param name="slow">A restart would end the probation of such a host, so it gets other advice.</param>

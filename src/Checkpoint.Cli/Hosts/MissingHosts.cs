@@ -4,7 +4,10 @@ namespace Checkpoint.Cli.Hosts;
 internal static class MissingHosts
 {
     /// <summary>Machines that a repair has left out must stay off, because their members of etcd would form a second cluster.</summary>
-    public static string AdviceFor(params IReadOnlyList<string> names) =>
-        $"start {string.Join(" and ", names)} again, unless you have given the machine up. In that case leave it off, "
-        + $"and use 'checkpoint cluster replace' or 'checkpoint drain {names[0]}'";
+    public static string AdviceFor(params IReadOnlyList<string> names)
+    {
+        var drain = names is [var name] ? $"'checkpoint drain {name}'" : "'checkpoint drain' with the name of its host";
+        return $"start {string.Join(" and ", names)} again, but no machine that you have given up. "
+            + $"Leave such a machine off, and use 'checkpoint cluster replace' or {drain}";
+    }
 }
