@@ -74,7 +74,12 @@ public sealed class StatusListShowTests
     [Theory(DisplayName = "status --expect ends with 7 unless so many hosts serve and none is missing, and says who is")]
     [InlineData(2, 0, ExitCode.Ok, "")]
     [InlineData(1, 0, ExitCode.Ok, "")]
-    [InlineData(3, 0, ExitCode.HostsMissing, "2 of 2 hosts are there, 3 were expected\n  next: start the others, and see their logs if they run")]
+    [InlineData(
+        3,
+        0,
+        ExitCode.HostsMissing,
+        "2 of 2 hosts are there, 3 were expected\n"
+        + "  next: start the others, but no machine that you have given up. If they run, see their logs")]
     [InlineData(
         1,
         1,

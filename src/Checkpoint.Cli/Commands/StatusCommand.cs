@@ -145,6 +145,7 @@ public static class StatusCommand
             ExitCode.HostsMissing,
             $"{hosts} are there, {expected} were expected{(names.Count > 0 ? $"; missing: {string.Join(", ", names)}" : "")}",
             slow is not null && names.Count <= 1 ? slow.Advice
-            : names.Count > 0 ? MissingHosts.AdviceFor(names) : "start the others, and see their logs if they run");
+            : names.Count > 0 ? MissingHosts.AdviceFor(names)
+            : "start the others, but no machine that you have given up. If they run, see their logs");
     }
 }
