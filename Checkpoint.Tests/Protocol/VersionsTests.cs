@@ -37,6 +37,7 @@ public sealed class VersionsTests
     [InlineData(8, "A52B99AAF52448F1")]
     [InlineData(9, "CB5313FFE7E1E9E7")]
     [InlineData(10, "C9B58EAA4FA95885")]
+    [InlineData(11, "CD4DD30152661807")]
     public void Additions(int protocol, string hash) => AssertPinned(
         SamplesOf(protocol), protocol, (protocol, hash),
         "A released protocol never changes: add a kind that only an unreleased protocol sends");

@@ -41,6 +41,7 @@ public sealed class ProtocolTests
     [InlineData(9)]
     [InlineData(10)]
     [InlineData(11)]
+    [InlineData(12)]
     public void Later_row_bytes(byte protocol)
     {
         var evicted = Row with { Protocol = 6, GossipEviction = new(new("b", 2), 3) };

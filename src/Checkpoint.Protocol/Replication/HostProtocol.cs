@@ -8,7 +8,7 @@ public static class HostProtocol
     /// release would reject or misread needs a protocol above that release's, and waits for <c>checkpoint upgrade</c>.
     /// <see cref="ProtocolFor"/> names the features.
     /// </summary>
-    public const int Version = 11;
+    public const int Version = 12;
 
     /// <summary>
     /// The oldest protocol that this release speaks, which is the newest of the last release, 0.9. A stopped cluster is raised to it.
