@@ -67,7 +67,6 @@ public sealed class Session : ReceiveActor
             WantsPrimary = setup.Link?.WantsPrimary == true,
             HasRemoteReplicas = setup.IsRemote,
             Wall = () => AisTime.Now(setup.Node.Clock),
-            ClusterProtocol = () => setup.Node.Machine?.Protocol ?? 0,
             RelayAwaitedUntil = () => setup.Relay is { } relay ? setup.Node.StoppedRelays.Until(relay.Id) : long.MinValue,
             RaisedAttributes = incarnation => setup.Node.Machine?.RaisedLimits.Of(incarnation),
         };

@@ -15,7 +15,6 @@ public sealed class SessionLossTests
     private readonly List<SessionEffect> _effects = [];
     private readonly StoppedHosts _stopped = new();
     private readonly SessionState _state;
-    private int _protocol = HostProtocol.Version;
 
     public SessionLossTests() => _state = new(
         SessionId.New(isRelayed: false),
@@ -27,7 +26,6 @@ public sealed class SessionLossTests
         Times = new(Detection: 10, Lease: 5, Grace: 100),
         CanMove = true,
         RelayAwaitedUntil = () => _stopped.Until(Relay),
-        ClusterProtocol = () => _protocol,
     };
 
     private IEnumerable<CheckpointCommand> Asked => _effects.OfType<SessionEffect.ToEntity>().Select(effect => effect.Command);
@@ -86,18 +84,15 @@ public sealed class SessionLossTests
         Assert.Single(Asked.OfType<CheckpointProtocol.Close>());
     }
 
-    [Theory(DisplayName = "R2: the close of a replaced handle says so, but not at the protocol of 0.9")]
-    [InlineData(ProtocolFor.ReplacedHandles, OpenFlags.Read | CheckpointProtocol.Opener.Replaced)]
-    [InlineData(ProtocolFor.ReplacedHandles - 1, OpenFlags.Read)]
-    public void Replaced(int protocol, OpenFlags flags)
+    [Fact(DisplayName = "R2: the close of a replaced handle says so")]
+    public void Replaced()
     {
-        _protocol = protocol;
         _state.Receive(new Request(1, 0, new Open(Name, OpenFlags.Read, null)), default, _effects);
         _state.Lose("it broke", default, _effects);
 
         _state.Replace(handle: 1, default, _effects);
 
-        Assert.Equal(flags, Asked.OfType<CheckpointProtocol.Close>().Single().Opener.Flags);
+        Assert.Equal(OpenFlags.Read | CheckpointProtocol.Opener.Replaced, Asked.OfType<CheckpointProtocol.Close>().Single().Opener.Flags);
     }
 
     [Fact(DisplayName = "R3: on a host that leaves, a session lasts until its updates are answered")]

@@ -11,19 +11,17 @@ public sealed class PreviousReleaseTests
 {
     private const int SchedulesPerKind = 10;
 
-    [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 10")]
-    public async Task At_protocol_10()
+    [NeedsFact(History, DisplayName = "The previous release reads every message and view of the simulation at protocol 11")]
+    public async Task At_protocol_11()
     {
         var build = await LastBuild.GetAsync();
         var previous = new PreviousDecoder(Path.GetDirectoryName(build.Host)!);
         var seeds = Enumerable.Range(1, SchedulesPerKind).Select(seed => (ulong)seed);
         HashSet<Type> unseen = [.. typeof(HostMessage).GetNestedTypes()];
 
-        // At protocol 10, a real session refuses the calls of replicated state before any host hears of them (SessionLeaderTests).
-        var kinds = Enum.GetValues<ScheduleKind>().Except([ScheduleKind.Leaders]);
-        foreach (var (kind, seed) in kinds.SelectMany(_ => seeds, (kind, seed) => (kind, seed)))
+        foreach (var (kind, seed) in Enum.GetValues<ScheduleKind>().SelectMany(_ => seeds, (kind, seed) => (kind, seed)))
         {
-            var profile = SimProfile.Of(kind, seed) with { FirstProtocol = 10, Upgrades = false };
+            var profile = SimProfile.Of(kind, seed) with { FirstProtocol = 11, Upgrades = false };
             ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
             schedule.World.Sent = message =>
             {

@@ -68,7 +68,7 @@ public sealed class DiskSchedule : ISchedule
     {
         World.At(300 * Millisecond, Work);
         World.At(900 * Millisecond, NextFault);
-        if (World.Profile is { Moves: true, FirstProtocol: >= ProtocolFor.MovedCheckpoints })
+        if (World.Profile.Moves)
             World.At(300 * Millisecond, _moves.Begin);
         World.RunUntil(World.Profile.FaultTime + Second);
         World.Heal();
@@ -207,8 +207,6 @@ public sealed class DiskSchedule : ISchedule
     /// <summary>D8: what a host answers while it has the only full replica survives a crash, unless it has an alarm.</summary>
     private void PromiseIfAlone(SimHost host, DiskCheckpoint checkpoint, long sequence)
     {
-        if (World.Profile.FirstProtocol < ProtocolFor.RedoLog)
-            return;
         var replica = host.Machine.Replicas.Peek(checkpoint.State.Incarnation);
         var isAlone = host.Machine.StartedView is not null && replica is { IsFull: true, IsSynchronous: true, FullHosts.Count: 1 };
         if (!World.IsFaulty || !isAlone || checkpoint.Level != SaveLevel.Background || host.Machine.StoreFigures!.IsFailing)

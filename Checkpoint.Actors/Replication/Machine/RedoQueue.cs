@@ -1,5 +1,4 @@
 using Checkpoint.Actors.Store;
-using Checkpoint.Actors.Views;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Replication;
@@ -12,7 +11,7 @@ namespace Checkpoint.Actors.Replication;
 /// </code>
 /// A disk that fails or hangs must not stop the service. Commits then go on without the log, and <see cref="Failure"/> raises an alarm.
 /// </summary>
-internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoFileList files)
+internal sealed class RedoQueue(MachineContext context, RedoFileList files)
 {
     private readonly Dictionary<Replica, Progress> _progress = [];
     private readonly HashSet<Replica> _waiting = [];
@@ -97,8 +96,7 @@ internal sealed class RedoQueue(MachineContext context, ViewKeeper keeper, RedoF
     }
 
     private bool Covers(Replica replica) =>
-        replica is { State.Level: SaveLevel.Background, IsSynchronous: true, IsSetAside: false }
-        && keeper.Current?.Protocol >= ProtocolFor.RedoLog && Failure is null && !_isStoreFailing;
+        replica is { State.Level: SaveLevel.Background, IsSynchronous: true, IsSetAside: false } && Failure is null && !_isStoreFailing;
 
     private void Append(Replica replica, Progress progress)
     {

@@ -48,7 +48,7 @@ internal sealed class Saver(
     /// <summary>Why the last batch failed; null if it succeeded.</summary>
     public string? Failure { get; private set; }
 
-    public RedoQueue Redo => field ??= new(context, keeper, _redoFiles);
+    public RedoQueue Redo => field ??= new(context, _redoFiles);
 
     /// <summary>As of the last commit.</summary>
     public (int Checkpoints, long Bytes) Size { get; private set; } = (loaded.Ids.Count(), 0);

@@ -78,7 +78,7 @@ public sealed partial class SessionState
     /// <summary>The client has reattached this handle in another session.</summary>
     public void Replace(ulong handle, SessionNow now, List<SessionEffect> effects)
     {
-        CloseKept(handle, effects, ClusterProtocol() >= ProtocolFor.ReplacedHandles ? CheckpointProtocol.Opener.Replaced : OpenFlags.None);
+        CloseKept(handle, effects, CheckpointProtocol.Opener.Replaced);
         _closings.Proceed(NextNumber, now, effects);
     }
 

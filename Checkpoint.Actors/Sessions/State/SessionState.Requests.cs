@@ -27,7 +27,7 @@ public sealed partial class SessionState
             return;
         }
 
-        if ((ArgumentChecks.Check(command, request.Budget, rules) ?? CheckProtocol(command)) is { } wrong)
+        if (ArgumentChecks.Check(command, request.Budget, rules) is { } wrong)
         {
             Refuse(request.Id, wrong, call, effects);
             return;
@@ -89,28 +89,6 @@ public sealed partial class SessionState
         else if (pending.Lane is not { } lane || lane.Enter(pending))
             Ask(pending, now, effects);
     }
-
-    private Refusal? CheckProtocol(Command command)
-    {
-        if (command is Commit or LoadLocal or LookupLocal or CatchUp)
-            return Require(ProtocolFor.Standbys, "a leader's writes, positions of writes and a follower's questions");
-        if (command is Change { Op: ContentOp.Transaction { CreatesEphemeral: true } } && ClusterProtocol() < ProtocolFor.Standbys)
-        {
-            return ClusterProtocol() == 0
-                ? new Refusal(AisStatus.TryAgain, $"{host} has no view yet")
-                : new Refusal(AisStatus.NotSupported, "an ephemeral section in a transaction needs 'checkpoint upgrade'");
-        }
-
-        var flags = (command as Open)?.Flags ?? (command as Attach)?.Flags ?? OpenFlags.None;
-        return (flags & OwnOpenFlags.All) == 0 ? null : Require(ProtocolFor.RetentionFlags, $"open flags {(uint)flags}");
-    }
-
-    private Refusal? Require(int protocol, string features) => ClusterProtocol() switch
-    {
-        0 => new Refusal(AisStatus.TryAgain, $"{host} has no view yet"),
-        var present when present < protocol => new Refusal(AisStatus.NotSupported, $"{features} need 'checkpoint upgrade'"),
-        _ => null,
-    };
 
     private static Refusal? CheckTracked(Command command, OpenHandle? handle) =>
         command is CatchUp && !handle!.IsTrackConfirmed ? new Refusal(AisStatus.TryAgain, "the handle's changes are not tracked") : null;

@@ -67,9 +67,6 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     /// <summary>The present attributes of a checkpoint whose limits were raised; null for any other.</summary>
     public Func<IncarnationId, CreationAttributes?> RaisedAttributes { get; init; } = _ => null;
 
-    /// <summary>The cluster's host protocol; 0 before the first view.</summary>
-    public Func<int> ClusterProtocol { get; init; } = () => HostProtocol.Version;
-
     /// <summary>This host's wall clock, in nanoseconds since 1970 UTC. Only an expiration that is given as a duration reads it.</summary>
     public Func<long> Wall { get; init; } = () => throw new InvalidOperationException("this session has no wall clock");
 

@@ -58,15 +58,6 @@ public sealed class SessionCheckTests
             Assert.Equal(AisStatus.InvalidParam, driver.Refused(new Open(name, OpenFlags.Create, SessionDriver.Synchronous with { Flags = (CreationFlags)flags })));
     }
 
-    [Fact(DisplayName = "Our own open flags reach no other host before the upgrade")]
-    public void Own_flags()
-    {
-        var driver = new SessionDriver(protocol: ProtocolFor.RetentionFlags - 1);
-        OpenFlags[] flags = [OwnOpenFlags.KeepsImport, OwnOpenFlags.RaisesRetention, OwnOpenFlags.FollowsName, OwnOpenFlags.Imports];
-        foreach (var flag in flags)
-            Assert.Equal(AisStatus.NotSupported, driver.Refused(new Open("safCkpt=a", OpenFlags.Write | flag, null)));
-    }
-
     [Fact(DisplayName = "A plain name is taken literally; OpenSAF's name ends at its first NUL")]
     public void Names()
     {

@@ -22,7 +22,7 @@ internal sealed class SessionDriver
     /// <param name="budgets">What all clients of the host may hold; another one's bytes can be taken of it.</param>
     public SessionDriver(
         ProfileRules? rules = null, SessionOptions? limits = null, TransitBudgets? budgets = null, bool clientRepeatsChanges = false,
-        bool isCLibrary = false, int protocol = HostProtocol.Version)
+        bool isCLibrary = false)
     {
         limits ??= SessionOptions.Defaults;
         Memory = new MemoryWatch(() => (HeapPercent, 100), () => { });
@@ -31,7 +31,6 @@ internal sealed class SessionDriver
         {
             ClientRepeatsChanges = clientRepeatsChanges,
             IsCLibrary = isCLibrary,
-            ClusterProtocol = () => protocol,
         };
     }
 

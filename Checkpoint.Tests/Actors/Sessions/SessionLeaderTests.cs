@@ -11,23 +11,6 @@ public sealed class SessionLeaderTests
     private static readonly Term Job = new(new("job"), 7);
     private static readonly ContentOp Barrier = new ContentOp.Transaction([], []);
 
-    [Fact(DisplayName = "The commands of leaders and followers reach no other host before the upgrade")]
-    public void Before_the_upgrade()
-    {
-        var driver = new SessionDriver(protocol: ProtocolFor.Standbys - 1);
-        var handle = driver.Open().Handle;
-        Command[] commands =
-        [
-            new Commit(handle, Barrier, null), new LoadLocal(handle, 0, 0), new LookupLocal(handle, [new("s", 0, 1)]), new CatchUp(handle),
-        ];
-
-        Assert.All(commands, command =>
-        {
-            Assert.Equal(AisStatus.NotSupported, driver.Refused(command));
-            Assert.Contains("'checkpoint upgrade'", driver.Answered.Reason, StringComparison.Ordinal);
-        });
-    }
-
     [Fact(DisplayName = "A commit carries its term, is checked as any change, and is told its position and a generated id")]
     public void Commits()
     {
