@@ -17,7 +17,6 @@ public sealed class CheckpointClient : ICheckpointClient
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile ConnectionChangedEventArgs _present = new(ConnectionStatus.Joining, "", "no host was asked yet");
     private volatile Thread? _handlerThread;
-    private volatile int _knownProtocol;
     private int _isDisposed;
 
     /// <param name="join">Joins with the one session that the client has; null to look for hosts as the options say.</param>
@@ -46,7 +45,7 @@ public sealed class CheckpointClient : ICheckpointClient
         };
         var connection = new ClientConnection(setup);
         Calls = new CallDoor(connection, setup, options.CallTimeout);
-        Writes = new(Calls, () => HasProtocolAsync(ProtocolFor.Standbys, CancellationToken.None));
+        Writes = new(Calls);
         if (use != SessionUse.Leaderships)
         {
             var hosts = options.IsLocal ? options.SocketPath : string.Join(',', options.ContactPoints);
@@ -236,35 +235,6 @@ public sealed class CheckpointClient : ICheckpointClient
     {
         var open = new SessionProtocol.Open(NotNull(name), access | OpenFlags.Create, attributes);
         return Handle(name, await Calls.CallAsync<SessionProtocol.Opened>(open, cancel).ConfigureAwait(false));
-    }
-
-    /// <summary>Whether an earlier call has found that host protocol.</summary>
-    internal bool IsKnownToHave(int protocol) => _knownProtocol >= protocol;
-
-    /// <summary>
-    /// Whether the cluster has that host protocol. A host of 0.9 ends the session at a command that it does not know, so ask before sending
-    /// one. The protocol never falls, so only a no costs another call.
-    /// </summary>
-    /// <exception cref="CheckpointException">No host has said it in the time of a call.</exception>
-    internal async ValueTask<bool> HasProtocolAsync(int protocol, CancellationToken cancel)
-    {
-        if (IsKnownToHave(protocol))
-            return true;
-        var hosts = await Calls.CallAsync<SessionProtocol.NodeHosts>(new SessionProtocol.GetNodeHosts(), cancel).ConfigureAwait(false);
-        if (hosts.Protocol == 0)
-            throw new CheckpointException(AisStatus.TryAgain, $"{HostName} has no view yet");
-        _knownProtocol = hosts.Protocol;
-        return hosts.Protocol >= protocol;
-    }
-
-    /// <param name="what">The subject of the error's sentence, in the singular.</param>
-    /// <exception cref="CheckpointException">NOT_SUPPORTED below that protocol.</exception>
-    internal async ValueTask RequireProtocolAsync(int protocol, string what, CancellationToken cancel)
-    {
-        if (await HasProtocolAsync(protocol, cancel).ConfigureAwait(false))
-            return;
-        var reason = $"{what} needs host protocol {protocol}: upgrade every host, and then run 'checkpoint upgrade'";
-        throw new CheckpointException(AisStatus.NotSupported, reason);
     }
 
     /// <summary>See <see cref="CheckpointClientOptions.OnWarning"/>.</summary>

@@ -5,11 +5,14 @@ namespace Checkpoint.Client;
 /// <summary>Opens a checkpoint for the application that decides its limits and its retention.</summary>
 public static class CheckpointOwner
 {
+    /// <summary>For a handle that the library owns.</summary>
+    internal const OpenFlags Following = Access | OwnOpenFlags.FollowsName;
+
     private const OpenFlags Access = OpenFlags.Read | OpenFlags.Write;
 
     /// <summary>
     /// Opens or creates a checkpoint, and raises its limits and its retention to at least the given ones. It lowers nothing, so two
-    /// versions of an application can run side by side. If the cluster cannot raise them now, for example before <c>checkpoint upgrade</c>,
+    /// versions of an application can run side by side. If the cluster cannot raise them now, for example during an outage,
     /// it warns, returns the checkpoint as it is, and tries again every 5 s while the handle is open.
     /// </summary>
     /// <param name="attributes">Null is <c>new CheckpointAttributes()</c>.</param>
@@ -39,7 +42,7 @@ public static class CheckpointOwner
         Action<string>? warn = null,
         CancellationToken cancel = default)
     {
-        var opened = await OpenAsync(client, name, attributes, cancel).ConfigureAwait(false);
+        var opened = await OpenAsync(client, name, attributes, Following, cancel).ConfigureAwait(false);
         return await RaiseAsync(client, opened, attributes, warn, cancel).ConfigureAwait(false);
     }
 
@@ -49,7 +52,7 @@ public static class CheckpointOwner
     internal static async ValueTask<ICheckpoint> OpenAsItIsAsync(this ICheckpointClient client, CheckpointName name)
     {
         var opened = await client.TryOpenFollowingAsync(name, CancellationToken.None).ConfigureAwait(false)
-            ?? await OpenAsync(client, name, CheckpointAttributes.Default, CancellationToken.None).ConfigureAwait(false);
+            ?? await OpenAsync(client, name, CheckpointAttributes.Default, Following, CancellationToken.None).ConfigureAwait(false);
         var unchanged = opened.Attributes with { NamedRetention = null };
         return await RaiseAsync(client, opened, unchanged, warn: null, CancellationToken.None).ConfigureAwait(false);
     }
@@ -74,39 +77,18 @@ public static class CheckpointOwner
         this ICheckpointClient client, CheckpointName name, CancellationToken cancel)
     {
         var forever = Timeout.InfiniteTimeSpan;
-        var opened = await OpenAsync(client, name, new() { Retention = forever }, cancel).ConfigureAwait(false);
+        var opened = await OpenAsync(client, name, new() { Retention = forever }, Following, cancel).ConfigureAwait(false);
         return await RaiseAsync(client, opened, opened.Attributes with { Retention = forever }, warn: null, cancel).ConfigureAwait(false);
     }
 
     /// <returns>Null if the name does not exist.</returns>
     internal static ValueTask<ICheckpoint?> TryOpenFollowingAsync(
         this ICheckpointClient client, CheckpointName name, CancellationToken cancel) =>
-        FollowNameAsync(access => client.TryOpenAsync(name, access, cancel));
-
-    /// <summary>Opens a handle that the library owns, with <see cref="OwnOpenFlags.FollowsName"/>.</summary>
-    /// <param name="open">Opens with the given flags.</param>
-    internal static async ValueTask<T> FollowNameAsync<T>(Func<OpenFlags, ValueTask<T>> open)
-    {
-        try
-        {
-            var opened = await open(Access | OwnOpenFlags.FollowsName).ConfigureAwait(false);
-            (opened as SessionCheckpoint)?.FollowsName = true;
-            return opened;
-        }
-        catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
-        {
-            // With the protocol of 0.9, a handle keeps an unlinked checkpoint.
-            return await open(Access).ConfigureAwait(false);
-        }
-    }
+        client.TryOpenAsync(name, Following, cancel);
 
     private static ValueTask<ICheckpoint> RaiseAsync(
         ICheckpointClient client, ICheckpoint opened, CheckpointAttributes attributes, Action<string>? warn, CancellationToken cancel) =>
         new OwnerRaise(client, opened, attributes, warn ?? (warning => CheckpointClient.Warn(client, warning))).RunAsync(cancel);
-
-    private static ValueTask<ICheckpoint> OpenAsync(
-        ICheckpointClient client, CheckpointName name, CheckpointAttributes wanted, CancellationToken cancel) =>
-        FollowNameAsync(access => OpenAsync(client, name, wanted, access, cancel));
 
     private static async ValueTask<ICheckpoint> OpenAsync(
         ICheckpointClient client, CheckpointName name, CheckpointAttributes wanted, OpenFlags access, CancellationToken cancel)

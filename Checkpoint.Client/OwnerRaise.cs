@@ -74,8 +74,7 @@ internal sealed class OwnerRaise(ICheckpointClient client, ICheckpoint opened, C
         }
         catch (CheckpointException refused)
         {
-            // A host of 0.9 answers NOT_SUPPORTED until 'checkpoint upgrade' has raised the protocol of its cluster.
-            var mayPass = refused.Status.IsOutageOrShortage() || refused.Status == AisStatus.NotSupported;
+            var mayPass = refused.Status.IsOutageOrShortage();
             if (refused.Status != _lastWarned)
                 WarnOf(refused, mayPass);
             _lastWarned = refused.Status;

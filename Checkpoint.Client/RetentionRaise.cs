@@ -14,17 +14,7 @@ internal static class RetentionRaise
     /// <exception cref="CheckpointException">NOT_EXIST if the checkpoint was unlinked meanwhile.</exception>
     public static async ValueTask<ICheckpoint> OpenAsync(ICheckpointClient client, ICheckpoint opened, CancellationToken cancel)
     {
-        ICheckpoint again;
-        try
-        {
-            again = await client.OpenAsync(opened.Name, OpenFlags.Write | OwnOpenFlags.RaisesRetention, cancel).ConfigureAwait(false);
-        }
-        catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
-        {
-            // With the protocol of 0.9, the later of two concurrent raises wins.
-            again = await client.OpenAsync(opened.Name, OpenFlags.Write, cancel).ConfigureAwait(false);
-        }
-
+        var again = await client.OpenAsync(opened.Name, OpenFlags.Write | OwnOpenFlags.RaisesRetention, cancel).ConfigureAwait(false);
         if (again.Incarnation == opened.Incarnation)
             return again;
         await again.DisposeAsync().ConfigureAwait(false);

@@ -17,7 +17,6 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable, IClientHandl
 
     private readonly CheckpointClient _client;
     private readonly ulong _id;
-    private readonly CommitGate _writes;
     private readonly ChangeGate _changes = new();
     private readonly Lock _limitsGate = new();
     private int _isDisposed;
@@ -26,7 +25,6 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable, IClientHandl
         CheckpointClient client, ulong id, CheckpointName name, IncarnationId incarnation, CreationAttributes attributes)
     {
         (_client, _id) = (client, id);
-        _writes = new(client, this);
         Name = name;
         Incarnation = incarnation;
         ExactAttributes = attributes;
@@ -40,9 +38,6 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable, IClientHandl
     internal Term? Term { get; set; }
 
     internal CheckpointClient Client => _client;
-
-    /// <summary>It was opened with <see cref="OwnOpenFlags.FollowsName"/>.</summary>
-    internal bool FollowsName { get; set; }
 
     /// <summary>Not rounded to .NET's types, as <see cref="Attributes"/> are.</summary>
     private CreationAttributes ExactAttributes { get; set; }
@@ -202,8 +197,8 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable, IClientHandl
         return changes;
     }
 
-    public async ValueTask<IAsyncEnumerable<List<FollowedSection>>?> TryFollowAsync(CancellationToken cancel) =>
-        await _client.HasProtocolAsync(ProtocolFor.Standbys, cancel).ConfigureAwait(false) ? CreateFollower(new()).RunAsync(cancel) : null;
+    public ValueTask<IAsyncEnumerable<List<FollowedSection>>?> TryFollowAsync(CancellationToken cancel) =>
+        new(CreateFollower(new()).RunAsync(cancel));
 
     internal Follower CreateFollower(FollowerState state) => new(_client.Calls, _id, Incarnation, _changes, state);
 
@@ -394,7 +389,7 @@ internal sealed class SessionCheckpoint : ICheckpoint, IFollowable, IClientHandl
     {
         var isCommit = Term is not null || wantsPosition || RelativeExpirations.AreIn(op);
         var change = isCommit ? new SessionProtocol.Commit(_id, op, Term) : new SessionProtocol.Change(_id, op);
-        return _writes.SendAsync(change, expected, cancel);
+        return _client.Writes.SendAsync(this, change, expected, cancel);
     }
 
     private ValueTask<SessionProtocol.Answer> CallAsync(SessionProtocol.Command command, CancellationToken cancel) =>

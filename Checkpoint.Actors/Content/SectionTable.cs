@@ -67,9 +67,6 @@ public sealed class SectionTable
     /// <value>Sections that have an expiration time.</value>
     public int ExpiringCount { get; private set; }
 
-    /// <value>Sections that are Redis streams or above 64 MiB. The command line of 0.9 asks for them before an export.</value>
-    public int ExportVersion3Count { get; private set; }
-
     /// <value>Nanoseconds since 1970 UTC; <see cref="AisTime.End"/> when nothing expires.</value>
     public long NextExpiration => _expiry?.Next ?? AisTime.End;
 
@@ -284,9 +281,6 @@ public sealed class SectionTable
     internal static SectionTable Empty(CreationAttributes attributes, long sequence, ContentMemory memory) =>
         new(attributes, memory) { Records = { Sequence = sequence }, _filledAt = sequence };
 
-    /// <summary>Whether it has, or once had, a Redis key. Each such key gets a fencing number.</summary>
-    public bool HasHadTags() => Records.Find(new RecordKey([]).Of(PageRecord.Fencing)).Exists;
-
     /// <summary>Raises the highest fencing number that the table has had. It is a record, so it reaches every replica and store.</summary>
     /// <returns>The larger of <paramref name="atLeast"/> and the old number plus <paramref name="step"/>.</returns>
     internal long RaiseFencing(long atLeast, int step)
@@ -349,7 +343,6 @@ public sealed class SectionTable
         FootprintBytes += (after is { } now ? SectionPages.FootprintOf(id.Length, now.Size) : 0) - (before is { } old ? SectionPages.FootprintOf(id.Length, old.Size) : 0);
         CorruptCount += (after is { IsCorrupted: true } ? 1 : 0) - (before is { IsCorrupted: true } ? 1 : 0);
         ExpiringCount += (after is { ExpirationTime: not AisTime.End } ? 1 : 0) - (before is { ExpirationTime: not AisTime.End } ? 1 : 0);
-        ExportVersion3Count += (NeedsExportVersion3(after) ? 1 : 0) - (NeedsExportVersion3(before) ? 1 : 0);
         if (IsStream(before) && !IsStream(after))
             StreamEndedAt = Sequence;
         if (IsWatched(after) && !IsWatched(before))
@@ -362,9 +355,6 @@ public sealed class SectionTable
         if (added != 0 && (after ?? before)?.Owner is not null)
             (_ephemeral ??= new()).Move(new(id.ToArray()), before?.Owner, after?.Owner);
     }
-
-    internal static bool NeedsExportVersion3(SectionOutline? section) =>
-        section?.Size > ContentLimits.SectionSizeMaxBytes || IsStream(section);
 
     private static bool IsStream(SectionOutline? section) => section is { } known && RedisKeys.TypeOf(known.Tag.Type) == KeyType.Stream;
 

@@ -392,11 +392,6 @@ public static class ReplicaAgentProtocol
 
         public SaveLevel Level { get; init; }
 
-        /// <summary>It has, or once had, Redis keys.</summary>
-        public bool HasHadTags { get; init; }
-
-        public bool NeedsExportVersion3 { get; init; }
-
         /// <summary>Null unless they were raised.</summary>
         internal LimitSet? LimitsAtCreation { get; init; }
 

@@ -51,10 +51,9 @@ public sealed class Administration : ReceiveActor
     protected override void PreStart()
     {
         var listsAll = _order.Command is SessionProtocol.GetActivity or SessionProtocol.ListCheckpoints or SessionProtocol.Drain or SessionProtocol.InjectFault
-            or SessionProtocol.ListTaggedCheckpoints or SessionProtocol.ListVersion3Checkpoints
-            or SessionProtocol.ListRaised { Name: null } or MirrorProtocol.GetMirrors or MirrorProtocol.PreparePromotion;
+            or MirrorProtocol.GetMirrors or MirrorProtocol.PreparePromotion;
         var name = (_order.Command as SessionProtocol.ShowCheckpoint)?.Name ?? (_order.Command as SessionProtocol.GetNodeStore)?.Name
-            ?? (_order.Command as SessionProtocol.ListRaised)?.Name ?? (_order.Command as MirrorProtocol.GetWrites)?.Name;
+            ?? (_order.Command as MirrorProtocol.GetWrites)?.Name;
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.GetAgentStatus(0, listsAll, name), Self);
         _setup.Registry.Tell(new SessionRegistry.GetNodes(), Self);
     }
@@ -129,11 +128,6 @@ public sealed class Administration : ReceiveActor
                 var level = store.Name is { } name ? report.Find(name)?.Level : null;
                 Finish(AisStatus.Ok, body: new SessionProtocol.NodeStore(_setup.Settings.StoreDirectory, _status!.Store, level ?? SaveLevel.Memory));
                 break;
-            case SessionProtocol.ListRaised:
-                var raised = _status!.Incarnations.Where(held => held is { Unlinked: false, LimitsAtCreation: not null })
-                    .Select(held => new SessionProtocol.RaisedRow(held.Name, held.LimitsAtCreation!));
-                Finish(AisStatus.Ok, body: new SessionProtocol.RaisedList([.. raised]));
-                break;
             case MirrorProtocol.MirrorCommand command:
                 new MirrorCommands(_setup, _status!, _order.Deadline, UnusedCloser()).RunAsync(command).PipeTo(
                     Self,
@@ -149,13 +143,10 @@ public sealed class Administration : ReceiveActor
                 Finish(AisStatus.Ok, body: report.Activity());
                 break;
             case SessionProtocol.ListCheckpoints:
-                Finish(AisStatus.Ok, body: report.Checkpoints.List(_ => true));
-                break;
-            case SessionProtocol.ListTaggedCheckpoints:
-                Finish(AisStatus.Ok, body: report.Checkpoints.List(held => held.HasHadTags));
+                Finish(AisStatus.Ok, body: report.Checkpoints.List());
                 break;
             case SessionProtocol.ListVersion3Checkpoints:
-                Finish(AisStatus.Ok, body: report.Checkpoints.List(held => held.NeedsExportVersion3));
+                Finish(AisStatus.Ok, body: new SessionProtocol.CheckpointList([]));
                 break;
             case SessionProtocol.ShowCheckpoint show:
                 _setup.Node.Checkpoints.Tell(new CheckpointProtocol.Describe(show.Name, _order.Number, _order.Deadline) { Asker = _setup.Id }, Self);

@@ -8,8 +8,7 @@ namespace Checkpoint.Actors.Sessions;
 /// <param name="nameOf">The <c>node-name</c> of a host.</param>
 internal sealed class CheckpointReport(ReplicaAgentProtocol.AgentStatus status, Func<HostId, string> nameOf)
 {
-    public SessionProtocol.CheckpointList List(Func<ReplicaAgentProtocol.IncarnationStatus, bool> isWanted) => new(status.Incarnations
-        .Where(isWanted)
+    public SessionProtocol.CheckpointList List() => new(status.Incarnations
         .OrderBy(held => held.Name.ToString(), StringComparer.Ordinal)
         .Select(held => new SessionProtocol.CheckpointRow(
             held.Name, held.Incarnation, held.Unlinked, held.Attributes.Flags, held.Sections, held.BytesUsed, nameOf(held.Orderer), held.IsSetAside))

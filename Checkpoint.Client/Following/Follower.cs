@@ -7,7 +7,7 @@ namespace Checkpoint.Client.Following;
 
 /// <summary>
 /// Runs a <see cref="FollowerState"/> on one handle. It takes the changes as they come, also while a round reads or its reader is busy,
-/// because a host tells a gap once too many are unconfirmed. It needs <see cref="ProtocolFor.Standbys"/>.
+/// because a host tells a gap once too many are unconfirmed.
 /// </summary>
 /// <param name="state">It is also the lock of everything here.</param>
 internal sealed class Follower(CallDoor calls, ulong handle, IncarnationId incarnation, ChangeGate gate, FollowerState state)

@@ -110,17 +110,17 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
     }
 
     public ValueTask<ICheckpointChanges> ChangesAsync(CancellationToken cancel = default) =>
-        DoAsync(own => SubscribeAsync(own, null, cancel), cancel);
+        DoAsync(_ => SubscribeAsync(null, cancel), cancel);
 
     public ValueTask<ICheckpointChanges> ChangesAsync(SectionPosition after, CancellationToken cancel = default) =>
-        DoAsync(own => SubscribeAsync(own, after, cancel), cancel);
+        DoAsync(_ => SubscribeAsync(after, cancel), cancel);
 
     /// <summary>A handle that the application has wrapped must see each call, so its follower uses a subscription.</summary>
     public async ValueTask<IAsyncEnumerable<List<FollowedSection>>?> TryFollowAsync(CancellationToken cancel)
     {
         var closing = _closing.Token;
         var own = await Open().WaitAsync(cancel).ConfigureAwait(false);
-        return own is SessionCheckpoint { FollowsName: true } plain ? FollowAsync(new(plain.Client, name), closing, cancel) : null;
+        return own is SessionCheckpoint plain ? FollowAsync(new(plain.Client, name), closing, cancel) : null;
     }
 
     public ValueTask SynchronizeAsync(TimeSpan? timeout = null, CancellationToken cancel = default) => DoAsync(own => own.SynchronizeAsync(timeout, cancel), cancel);
@@ -213,12 +213,8 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
         }
     }
 
-    private async ValueTask<ICheckpointChanges> SubscribeAsync(ICheckpoint own, SectionPosition? after, CancellationToken cancel)
+    private async ValueTask<ICheckpointChanges> SubscribeAsync(SectionPosition? after, CancellationToken cancel)
     {
-        // With the protocol of 0.9, the application's writes may go to an unlinked checkpoint, which no second handle can open.
-        if (own is SessionCheckpoint { FollowsName: false } && !await IsNamedAsync(own, cancel).ConfigureAwait(false))
-            return await (after is { } position ? own.ChangesAsync(position, cancel) : own.ChangesAsync(cancel)).ConfigureAwait(false);
-
         var changes = new NamedChanges(client, new(client, OpenAnotherAsync), ended => _subscriptions.TryRemove(ended, out _));
         try
         {
@@ -233,9 +229,6 @@ internal sealed class OwnCheckpoint(ICheckpointClient client, CheckpointName nam
         _subscriptions[changes] = true;
         return changes;
     }
-
-    private async Task<bool> IsNamedAsync(ICheckpoint own, CancellationToken cancel) =>
-        (await client.ListAsync(cancel).ConfigureAwait(false)).All(info => info.Incarnation != own.Incarnation || !info.IsUnlinked);
 
     /// <summary>The application's own handle moves first, because only that one creates the checkpoint and raises its limits.</summary>
     private Task<ICheckpoint> OpenAnotherAsync() => DoAsync<ICheckpoint>(

@@ -16,13 +16,6 @@ internal sealed class JobRole(
         var term = new LeaderTerm(client, name, fencing);
         var handle = (await client.OpenByNameAsync(name, attributes, mayCreate: true, lost).ConfigureAwait(false))!;
         await using var closing = handle.ConfigureAwait(false);
-        if (!await client.HasProtocolAsync(ProtocolFor.Standbys, lost).ConfigureAwait(false))
-        {
-            // Hosts of 0.9 know no terms.
-            await work(term, handle, lost).ConfigureAwait(false);
-            return;
-        }
-
         await term.FenceAsync(handle, lost).ConfigureAwait(false);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(lost);
         var working = work(term, handle, ended.Token);

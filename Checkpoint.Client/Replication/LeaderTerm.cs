@@ -19,14 +19,11 @@ public sealed class LeaderTerm(long fencing)
     /// was bound to an earlier term can take effect any more. So bind first, and then read.
     /// </summary>
     /// <returns>A new handle, which the caller disposes of. The given one stays as it is.</returns>
-    /// <exception cref="CheckpointException">
-    /// ACCESS if the term has ended. BAD_OPERATION if the checkpoint is unlinked. NOT_SUPPORTED before <c>checkpoint upgrade</c>.
-    /// </exception>
+    /// <exception cref="CheckpointException">ACCESS if the term has ended. BAD_OPERATION if the checkpoint is unlinked.</exception>
     public async ValueTask<ICheckpoint> BindAsync(ICheckpoint checkpoint, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(checkpoint);
         var client = _elected?.Client ?? throw new InvalidOperationException("this term comes from no election");
-        await client.RequireProtocolAsync(ProtocolFor.Standbys, "a handle that is bound to a term", cancel).ConfigureAwait(false);
         if (checkpoint is not SessionCheckpoint)
             await checkpoint.GetStatusAsync(cancel).ConfigureAwait(false); // The handle of AddCheckpoint opens at its first call.
 

@@ -40,8 +40,6 @@ internal sealed class ReplicatedRole(
     {
         try
         {
-            await client.RequireProtocolAsync(ProtocolFor.Standbys, "replicated state", cancel).ConfigureAwait(false);
-
             // An open can take a write to the journal, so it comes before the election.
             var handle = (await client.OpenByNameAsync(name, attributes, mayCreate: true, cancel).ConfigureAwait(false))!;
             await using var closing = handle.ConfigureAwait(false);

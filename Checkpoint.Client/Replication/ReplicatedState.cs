@@ -2,7 +2,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
 
-/// <summary>Copies of a checkpoint in the memory of its programs. These calls need <c>checkpoint upgrade</c> after 0.9.</summary>
+/// <summary>Copies of a checkpoint in the memory of its programs.</summary>
 public static class ReplicatedState
 {
     /// <summary>
@@ -14,7 +14,7 @@ public static class ReplicatedState
     /// <param name="codec">For example <c>AppJson.Default.Order</c>.</param>
     /// <param name="attributes">Each instance raises the checkpoint to them. With null, an existing one keeps its limits.</param>
     /// <returns>It ends when the work has returned within its term and its writes are saved, or with the work's exception.</returns>
-    /// <exception cref="CheckpointException">NOT_SUPPORTED before the upgrade. INVALID_PARAM for an asynchronous checkpoint.</exception>
+    /// <exception cref="CheckpointException">INVALID_PARAM for an asynchronous checkpoint.</exception>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public static Task RunReplicatedAsync<T>(
         this ICheckpointClient client,
@@ -34,16 +34,13 @@ public static class ReplicatedState
 
     /// <summary>Loads a copy of a checkpoint, which follows each change until it is disposed of. It creates no checkpoint.</summary>
     /// <param name="codec">For example <c>AppJson.Default.Order</c>.</param>
-    /// <exception cref="CheckpointException">NOT_SUPPORTED before the upgrade.</exception>
     public static async ValueTask<CheckpointCopy<T>> OpenCopyAsync<T>(
         this ICheckpointClient client, CheckpointName name, SectionCodec<T> codec, CancellationToken cancel = default)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(codec);
-        var own = client.UnwrapOrThrow();
-        await own.RequireProtocolAsync(ProtocolFor.Standbys, "a copy of a checkpoint", cancel).ConfigureAwait(false);
-        var sections = new SectionCopy(own, name);
+        var sections = new SectionCopy(client.UnwrapOrThrow(), name);
         try
         {
             await sections.CatchUpAsync(cancel).ConfigureAwait(false);

@@ -48,11 +48,8 @@ internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFoll
         GetNodeStatus => new NodeStatus(name, NoHost, 0, Serving: true, "", JournalAway: false, [], [], Saved.Count, Footprint(), 0),
         GetNodeHosts => new NodeHosts(HostProtocol.Version, []),
         GetNodeLoss => new NodeLoss(null),
-        ListCheckpoints => List(_ => true),
-        ListTaggedCheckpoints => List(totals => totals.HasHadTags),
-        ListVersion3Checkpoints => List(totals => totals.NeedsExportVersion3),
-        ListRaised { Name: null } => new RaisedList(
-            [.. Saved.States.Where(state => state.Raised is not null).Select(state => new RaisedRow(state.Name, LimitSet.Of(state.Attributes)))]),
+        ListCheckpoints => List(),
+        ListVersion3Checkpoints => new CheckpointList([]),
         ReadSnapshot read => NextChunk(read),
         ReadStale read => Read(read),
         PreparePromotion => Prepare(request),
@@ -61,7 +58,7 @@ internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFoll
         UndoMove => follower.Report.IsPromoted ? follower.Status : AtFirstSite(_moves.Undo),
         BeginPromotion begin => Promote(Promotion.Begun, begin),
         GetImporters => new KnownImporters(follower.Importers),
-        RecordPromotion record => Promote(record.IsDone ? Promotion.Done : Promotion.Begun),
+        EndPromotion => Promote(Promotion.Done),
         _ => throw new CheckpointException(AisStatus.NotSupported, $"{name} is a mirror, which answers only status, list, export and stale reads"),
     };
 
@@ -72,13 +69,13 @@ internal sealed class MirrorCalls(string name, MirrorMachine machine, MirrorFoll
         return checkpoint?.CountFootprint() ?? 0;
     });
 
-    private CheckpointList List(Func<SectionTotals, bool> isListed)
+    private CheckpointList List()
     {
         List<CheckpointRow> rows = [];
         foreach (var state in Saved.States.OrderBy(state => $"{state.Name}", StringComparer.Ordinal))
         {
             using var checkpoint = Saved.Open(state.Incarnation);
-            if (checkpoint?.Count() is { } totals && isListed(totals))
+            if (checkpoint?.Count() is { } totals)
                 rows.Add(new(state.Name, state.Incarnation, Unlinked: false, state.Attributes.Flags, totals.Count, totals.Bytes, "-", SetAside: false));
         }
 

@@ -45,8 +45,6 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
 
     public HostId Self => node.Services.Self;
 
-    public int Protocol => node.Services.Machine!.Protocol;
-
     public int CopiesOf(IEnumerable<CheckpointName> names) => node.Services.Machine!.CopiesOf(names);
 
     public IReadOnlyList<HostId> Peers()

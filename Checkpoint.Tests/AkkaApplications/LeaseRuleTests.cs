@@ -277,40 +277,30 @@ public sealed class LeaseRuleTests
         Assert.Equal(Timeout.InfiniteTimeSpan, (await checkpoint.GetStatusAsync()).Attributes.Retention);
     });
 
-    [Fact(DisplayName = "A node of 0.9 that reserves a lease just before the commit keeps it, with its copy")]
-    public Task Race_with_last_release() => RunAsync(async world =>
+    [Fact(DisplayName = "A node that reserves a lease just before the commit keeps it")]
+    public Task Race() => RunAsync(async world =>
     {
         var one = world.StartTwo().One;
         var checkpoint = await world.OpenAsync();
         await checkpoint.SetAsync("heartbeat/s-15000", default);
-        one.Before[nameof(checkpoint.TryCommitAsync)] = () => _ = ReserveWithCopyAsync(checkpoint);
+        one.Before[nameof(checkpoint.TryCommitAsync)] = () => _ = ReserveAsync(checkpoint);
 
         Assert.False(await one.Lease().Acquire());
 
-        Assert.NotNull(await checkpoint.TryReadAsync("akka/n"));
+        Assert.Equal("s-15000 0123 owner"u8.ToArray(), (await checkpoint.ReadAsync("lease/akka/n")).ToArray());
     });
 
-    [Theory(DisplayName = "The copy of a dead node of 0.9 goes with its reservation, or it would block the other nodes of 0.9")]
-    [InlineData("taken")]
-    [InlineData("swept")]
-    public Task Copy_of_last_release(string fate) => RunAsync(async world =>
+    [Fact(DisplayName = "The reservation of a dead node is swept")]
+    public Task Swept() => RunAsync(async world =>
     {
-        var (one, other) = world.StartTwo();
+        var (_, other) = world.StartTwo();
         var checkpoint = await world.OpenAsync();
-        await ReserveWithCopyAsync(checkpoint);
+        await ReserveAsync(checkpoint);
 
-        if (fate == "taken")
-        {
-            await HeldAsync(one);
-        }
-        else
-        {
-            other.Clock.Pause(); // The removal of any session begins a sweep.
-            world.Pass(20);
-        }
+        other.Clock.Pause(); // The removal of any session begins a sweep.
+        world.Pass(20);
 
-        Assert.Null(await checkpoint.TryReadAsync("akka/n"));
-        Assert.Equal(fate == "taken", await checkpoint.TryReadAsync("lease/akka/n") is not null);
+        Assert.Null(await checkpoint.TryReadAsync("lease/akka/n"));
     });
 
     [Fact(DisplayName = "A full checkpoint refuses a further lease with the cause, and a deleted reservation costs only its own lease")]
@@ -358,12 +348,8 @@ public sealed class LeaseRuleTests
         Assert.InRange(owners.Count, 3, leases.Length);
     });
 
-    /// <summary>Writes what a node of 0.9 with the session "s-15000" writes for the lease "n".</summary>
-    private static async Task ReserveWithCopyAsync(ICheckpoint leases)
-    {
-        var content = "s-15000 0123 owner"u8.ToArray();
-        await leases.CommitAsync(new CheckpointTransaction().Set("lease/akka/n", content).Set("akka/n", content));
-    }
+    /// <summary>Writes what a node with the session "s-15000" writes for the lease "n".</summary>
+    private static async Task ReserveAsync(ICheckpoint leases) => await leases.SetAsync("lease/akka/n", "s-15000 0123 owner"u8.ToArray());
 
     private static async Task<Lease> HeldAsync(Node node, string name = "n")
     {

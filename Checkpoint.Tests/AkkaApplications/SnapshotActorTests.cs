@@ -80,7 +80,7 @@ public sealed class SnapshotActorTests : IAsyncLifetime
         Assert.Equal("new", await StateAsync(first));
     }
 
-    [Fact(DisplayName = "An actor saves after it has moved from a node whose clock is ahead, and nodes of 0.9 can read its index")]
+    [Fact(DisplayName = "An actor saves after it has moved from a node whose clock is ahead, and nodes of 0.10 can read its index")]
     public async Task Clock_ahead()
     {
         var node = await StartAsync();

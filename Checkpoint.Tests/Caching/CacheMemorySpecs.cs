@@ -116,7 +116,7 @@ public sealed class CacheMemorySpecs : IAsyncLifetime
         Assert.InRange(status.BytesUsed, MemoryMax * 0.4, MemoryMax * 0.5);
     }
 
-    [NeedsFact(NeedsFactAttribute.History, DisplayName = "Two hosts of 0.9: a cache keeps to its half, and evicts when others fill them")]
+    [NeedsFact(NeedsFactAttribute.History, DisplayName = "Two hosts of 0.10: a cache keeps to its half, and evicts when others fill them")]
     public async Task Full_hosts()
     {
         await using var cluster = HostCluster.Of(2);

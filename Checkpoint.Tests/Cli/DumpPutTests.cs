@@ -66,7 +66,6 @@ public sealed class DumpPutTests
         {
             SessionProtocol.Open => new SessionProtocol.Opened(7, Samples.Incarnation, RedisKeys.Attributes),
             SessionProtocol.IterationNext => new SessionProtocol.Sections([Samples.Sections[0]]),
-            SessionProtocol.ListTaggedCheckpoints => new SessionProtocol.CheckpointList([]),
             SessionProtocol.Scan => new SessionProtocol.Data([scan.Written]),
             SessionProtocol.Read => new SessionProtocol.Data([data]),
             _ => Samples.Answer(command),

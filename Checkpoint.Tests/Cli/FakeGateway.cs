@@ -12,7 +12,10 @@ public sealed class FakeGateway : IAsyncDisposable
 {
     public static readonly HostId Host = new("127.0.0.1:4711", 77);
 
-    public static readonly SessionProtocol.IMessage Welcome = WelcomeWith("f000");
+    public static readonly SessionProtocol.IMessage Welcome = WelcomeWith("f100");
+
+    /// <summary>The welcome of a host of 0.10.</summary>
+    public static readonly SessionProtocol.Welcome LastWelcome = WelcomeWith("f000");
 
     /// <summary>The welcome of a host of release 0.8, whose session ids have a ninth byte of at most 0xEF.</summary>
     public static readonly SessionProtocol.Welcome OldWelcome = WelcomeWith("efff");

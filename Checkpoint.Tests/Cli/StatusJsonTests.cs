@@ -4,7 +4,7 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Tests.Cli;
 
-/// <summary>The members of <c>status --json</c> that a small, healthy cluster leaves empty. The expected texts are those of 0.9.</summary>
+/// <summary>The members of <c>status --json</c> that a small, healthy cluster leaves empty. The expected texts are those of 0.10.</summary>
 public sealed class StatusJsonTests
 {
     [Theory(DisplayName = "status --json has the documented members for a store, a loss, relays, mirrors and Redis users")]

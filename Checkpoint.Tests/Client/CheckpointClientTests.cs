@@ -120,30 +120,6 @@ public sealed class CheckpointClientTests : IAsyncLifetime
         Assert.Contains(("TryOpenAsync calls", (object?)"NotExist", System.Diagnostics.ActivityStatusCode.Unset), traced);
     }
 
-    [Theory(DisplayName = "A write with a duration keeps its place while the protocol is asked, and is never sent to a cluster of 0.9")]
-    [InlineData(10)]
-    [InlineData(11)]
-    public async Task Duration_needs_the_protocol(int protocol)
-    {
-        await using var client = await CheckpointClient.ConnectAsync(Options(_one.Contact));
-        await using var handle = await client.OpenAsync(Name);
-        System.Collections.Concurrent.ConcurrentQueue<string> writes = [];
-        _one.Answers = _two.Answers = request =>
-        {
-            if (request.Command is SessionProtocol.Change change)
-                writes.Enqueue(change.Op.GetType().Name);
-            var hosts = request.Command is SessionProtocol.GetNodeHosts ? new SessionProtocol.NodeHosts(protocol, []) : null;
-            return new(request.Id, AisStatus.Ok, Body: hosts);
-        };
-
-        var set = handle.SetAsync("s", new byte[1], TimeSpan.FromMinutes(1)).AsTask();
-        await handle.DeleteSectionAsync("s");
-
-        var refusal = await Record.ExceptionAsync(() => set) as CheckpointException;
-        Assert.Equal(protocol == 10 ? ["DeleteSection"] : ["Set", "DeleteSection"], writes);
-        Assert.Equal(protocol == 10, refusal is { Status: AisStatus.NotSupported } && refusal.Reason.Contains("'checkpoint upgrade'"));
-    }
-
     [Theory(DisplayName = "Who waits for its turn stops waiting at once, and with a create on its way within the time of a call, whatever the service does")]
     [InlineData(AisStatus.Exist, 0)]
     [InlineData(null, 1)]

@@ -37,8 +37,6 @@ internal sealed class QueueHost : TimeProvider, IQueueHost, IKeyReader
 
     public IncarnationId Incarnation => default;
 
-    public int Protocol => HostProtocol.Version;
-
     public long MaxBytes => 1 << 20;
 
     public long CollectionMaxBytes => ValueMaxBytes;

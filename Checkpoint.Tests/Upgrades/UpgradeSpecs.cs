@@ -37,12 +37,6 @@ public sealed class UpgradeSpecs
         second.Term();
         await first.LineAsync("the departure", line => line.EndsWith(" has left.", StringComparison.Ordinal));
 
-        await using var program = await CheckpointClient.ConnectAsync(new() { SocketPath = cluster.SocketPath(0) });
-        var own = new OwnCheckpoint(program, "own", attributes: null);
-        await own.CreateEphemeralSectionAsync("a");
-        await own.SetAsync("a", new byte[1]);
-        Assert.False(await FollowsNameAsync());
-
         var refused = await cluster.CommandAsync(0, "upgrade");
         var forced = await redis.RunAsync("upgrade", "--force");
         var repeated = await redis.RunAsync("upgrade");
@@ -53,7 +47,6 @@ public sealed class UpgradeSpecs
         Assert.StartsWith($"the cluster already uses protocol {Newest}", repeated, StringComparison.Ordinal);
         await StoreFixture.AssertWholeAsync(cluster);
         Assert.Equal(":2", await client.SayAsync("INCR a"));
-        await Eventually.TrueAsync("a running program's handle follows its name", FollowsNameAsync);
 
         first.Term();
         await first.ExitCodeAsync();
@@ -61,8 +54,6 @@ public sealed class UpgradeSpecs
         var tooOld = cluster.Start(0);
         Assert.Equal(HostExit.BadConfiguration, await tooOld.ExitCodeAsync());
         Assert.Contains($"the cluster uses host protocol {Newest + 1}", tooOld.Tail(), StringComparison.Ordinal);
-
-        async Task<bool> FollowsNameAsync() => await own.Open() is SessionCheckpoint { FollowsName: true };
     }
 
     private static async Task AssertCanRiseAsync(HostCluster cluster, int port)

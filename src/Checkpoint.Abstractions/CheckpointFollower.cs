@@ -15,8 +15,8 @@ public static class CheckpointFollower
     /// </summary>
     /// <param name="cancel">Ends it with an <see cref="OperationCanceledException"/>; by itself it does not end.</param>
     /// <exception cref="CheckpointException">
-    /// BAD_HANDLE when the handle is closed or its checkpoint gone. TRY_AGAIN and TIMEOUT if no host serves at its start, or in a cluster
-    /// of 0.9 also later: begin again.
+    /// BAD_HANDLE when the handle is closed or its checkpoint gone. TRY_AGAIN and TIMEOUT if no host serves at its start, or with a wrapped
+    /// handle also later: begin again.
     /// </exception>
     /// <exception cref="InvalidOperationException">This handle has a subscription already, and is not that of AddCheckpoint.</exception>
     public static async IAsyncEnumerable<FollowedSection> FollowAsync(this ICheckpoint checkpoint, [EnumeratorCancellation] CancellationToken cancel = default)
@@ -36,7 +36,7 @@ public static class CheckpointFollower
         }
     }
 
-    /// <summary>For a handle that the application has wrapped, and for a cluster of 0.9.</summary>
+    /// <summary>For a handle that the application has wrapped.</summary>
     private static async IAsyncEnumerable<FollowedSection> FollowOneByOneAsync(
         ICheckpoint checkpoint, [EnumeratorCancellation] CancellationToken cancel)
     {

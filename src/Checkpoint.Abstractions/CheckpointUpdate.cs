@@ -26,7 +26,7 @@ public static class CheckpointUpdate
     /// The position that each section which was set now has: for the next conditional write, or for <c>ChangesAsync</c>.
     /// Its sequence is 0 if the transaction had nothing to change.
     /// </returns>
-    /// <exception cref="CheckpointException">As there. NOT_SUPPORTED at hosts of 0.9, and until <c>checkpoint upgrade</c>.</exception>
+    /// <exception cref="CheckpointException">As there.</exception>
     public static ValueTask<SectionPosition> CommitAndGetPositionAsync(
         this ICheckpoint checkpoint, CheckpointTransaction transaction, CancellationToken cancel = default)
     {

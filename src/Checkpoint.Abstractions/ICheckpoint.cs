@@ -206,7 +206,7 @@ public interface ICheckpoint : IAsyncDisposable
     /// </summary>
     /// <exception cref="CheckpointException">
     /// TRY_AGAIN while a joining host copies the checkpoint. BAD_OPERATION for more sections where MaxSections is 1, and for a Redis
-    /// database. INVALID_PARAM. NOT_SUPPORTED at hosts of 0.9 that still need <c>checkpoint upgrade</c>.
+    /// database. INVALID_PARAM.
     /// </exception>
     ValueTask RaiseLimitsAsync(CheckpointLimits limits, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} cannot raise limits");

@@ -10,7 +10,7 @@ namespace Checkpoint.Client;
 /// </summary>
 internal sealed class SnapshotIndex
 {
-    /// <summary>The line with this sequence number has <see cref="Writer"/>. Nodes of 0.9 keep it, and never select it.</summary>
+    /// <summary>The line with this sequence number has <see cref="Writer"/>. An index that 0.9 has stored lacks it.</summary>
     private const long WriterLine = -1;
 
     private readonly SectionId _id;

@@ -105,7 +105,7 @@ internal sealed class CacheCensus(ICheckpointClient client, CacheLog log)
             return !answer.Status.IsOutage();
         }
 
-        // A cache of 0.9 gets the mark when a newer server starts.
+        // A cache that 0.9 has stored gets the mark when a newer server starts.
         var attributes = detail.Attributes;
         if (attributes is not { MaxSectionIdSize: CacheKey.SectionMaxBytes, CheckpointSize: 0 })
             _isMarked[detail.Incarnation] = attributes is { MaxSectionIdSize: CacheKey.SectionMaxBytes, CheckpointSize: Mark };

@@ -145,7 +145,7 @@ internal sealed class FakeSession : ISessionLink, IAsker
         switch (order.Command)
         {
             case SessionProtocol.ListCheckpoints:
-                return (AisStatus.Ok, null, report.List(_ => true));
+                return (AisStatus.Ok, null, report.List());
             case SessionProtocol.ShowCheckpoint show:
                 var reply = _names.Execute(new CheckpointProtocol.Describe(show.Name, order.Number, order.Deadline));
                 return reply is CheckpointProtocol.Described described
@@ -153,8 +153,6 @@ internal sealed class FakeSession : ISessionLink, IAsker
                     : (reply.Status, ((CheckpointProtocol.Refused)reply).Reason, null);
             case SessionProtocol.GetMembers:
                 return (AisStatus.Ok, null, new SessionProtocol.Members(1, 1, [new(1, "in-memory", "127.0.0.1", 0, 1)]));
-            case SessionProtocol.GetNodeHosts:
-                return (AisStatus.Ok, null, new SessionProtocol.NodeHosts(HostProtocol.Version, []));
             case SessionProtocol.Drain drain:
                 return (AisStatus.NotExist, $"no node is called {drain.NodeName}: this service has no hosts", null);
             default:

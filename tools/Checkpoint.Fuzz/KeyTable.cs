@@ -20,8 +20,6 @@ internal sealed class KeyTable : IKeyReader, IDisposable
 
     public IncarnationId Incarnation => default;
 
-    public int Protocol => HostProtocol.Version;
-
     public long MaxBytes => 8 << 20;
 
     public long ValueMaxBytes => RedisKeys.ValueMaxBytes;

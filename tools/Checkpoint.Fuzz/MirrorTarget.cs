@@ -39,7 +39,7 @@ public sealed class MirrorTarget : Target
         MirrorCommand[] commands =
         [
             new JoinMirror("far", Guid.Empty, Guid.Empty, 9, 100, "host", [1, 2]), new GetMirrors(), new GetPreparation(),
-            new PreparePromotion { Names = [new NamePattern("a*")] }, new RecordPromotion(true),
+            new PreparePromotion { Names = [new NamePattern("a*")] }, new EndPromotion(),
         ];
         MirrorResult[] results =
         [

@@ -4,8 +4,7 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Mirror;
 
-/// <param name="HasHadTags">It has, or once had, Redis keys.</param>
-internal readonly record struct SectionTotals(int Count, long Bytes, bool HasHadTags, bool NeedsExportVersion3);
+internal readonly record struct SectionTotals(int Count, long Bytes);
 
 /// <summary>A checkpoint as of a mirror's saved round. It owns its snapshots.</summary>
 internal sealed record SavedCheckpoint(IncarnationState State, IReadOnlyList<PartSnapshot> Parts) : IDisposable
@@ -38,15 +37,13 @@ internal sealed record SavedCheckpoint(IncarnationState State, IReadOnlyList<Par
     {
         var count = 0;
         var bytes = 0L;
-        var needsVersion3 = false;
         foreach (var section in Outlines())
         {
             count++;
             bytes += section.Size;
-            needsVersion3 |= SectionTable.NeedsExportVersion3(section);
         }
 
-        return new(count, bytes, HasHadTags: !ValueOf(new RecordKey([]).Of(PageRecord.Fencing)).IsEmpty, needsVersion3);
+        return new(count, bytes);
     }
 
     /// <returns>Null if there is no such section.</returns>

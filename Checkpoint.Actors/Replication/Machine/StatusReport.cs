@@ -87,8 +87,6 @@ internal static class StatusReport
             WrittenAt = replica.WrittenAt,
             Writes = replica.IsFull ? replica.Writes : WriteHistory.Unknown,
             LimitsAtCreation = state.Raised is null ? null : LimitSet.Of(state.Attributes),
-            HasHadTags = replica.Table?.HasHadTags() == true,
-            NeedsExportVersion3 = replica.Table?.ExportVersion3Count > 0,
             Quarantined = replica is { IsSetAside: false, Orderer: { } orderer } ? [.. replica.FullHosts.Where(orderer.Aside.IsKnownAt)] : [],
         };
     }

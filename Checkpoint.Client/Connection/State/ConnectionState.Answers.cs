@@ -20,6 +20,8 @@ internal sealed partial class ConnectionState
             OnAnswerToCall(call, answer, effects);
         else if (pending.Handle is { } handle && handle.OwnRequest == answer.Id && handle.Phase != HandlePhase.Gone)
             OnAnswerToOwn(handle, pending.Command, answer, now, effects);
+        else if (pending is { Call: null, Command: SessionProtocol.GetNodeHosts })
+            OnProtocol(answer, now);
         else if (pending is { Call: null, Handle: null } && answer.Status.IsTransient())
             _toGiveBackAgain.Enqueue(pending.Command); // Nobody else knows of it: it would stay open for as long as the session lasts.
         else
@@ -127,13 +129,13 @@ internal sealed partial class ConnectionState
             _ => null,
         };
         if (release is not null)
-            SendRelease(release, effects);
+            SendWithoutCall(release, effects);
     }
 
-    private void SendRelease(SessionProtocol.Command release, List<ConnectionEffect> effects)
+    private void SendWithoutCall(SessionProtocol.Command command, List<ConnectionEffect> effects)
     {
-        _pending.Add(++_lastRequest, new PendingRequest(release, null, null));
-        effects.Add(new ConnectionEffect.Send(new SessionProtocol.Request(_lastRequest, ConnectionTimes.OwnRequestTimeout, release)));
+        _pending.Add(++_lastRequest, new PendingRequest(command, null, null));
+        effects.Add(new ConnectionEffect.Send(new SessionProtocol.Request(_lastRequest, ConnectionTimes.OwnRequestTimeout, command)));
     }
 
     private SessionProtocol.Answer ReleaseDetached(OpenHandle handle, Call call, List<ConnectionEffect> effects)

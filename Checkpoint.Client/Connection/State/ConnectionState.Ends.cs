@@ -69,6 +69,7 @@ internal sealed partial class ConnectionState
     private string WhyNotSent(Call call) =>
         _phase != Phase.Connected ? $"not connected, {_whyNotConnected}"
         : _handles.Find(call.Handle)?.Phase == HandlePhase.Detached ? "its checkpoint is being attached again"
+        : _protocolDueAt is not null && call.Command is SessionProtocol.Open ? $"{HostName} has not yet told the protocol of its cluster"
         : _fence is not null ? "the hosts have not yet confirmed the end of its previous session"
         : $"{_pending.Count} requests are on their way, at most {OutstandingMax}";
 

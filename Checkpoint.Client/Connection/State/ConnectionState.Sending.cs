@@ -47,8 +47,16 @@ internal sealed partial class ConnectionState
             SettleHandles(now, effects);
 
         while (_pending.Count < OutstandingMax && _ready.TryPeek(out var call) && (_fence is null || !SessionProtocol.IsUpdate(call.Command)))
+        {
+            if (_protocolDueAt is not null && call.Command is SessionProtocol.Open)
+            {
+                AskForProtocol(now, effects);
+                return;
+            }
+
             if (!_ready.Dequeue().IsAnswered)
                 SendCall(call, now, effects);
+        }
     }
 
     private void SendFence(List<ConnectionEffect> effects)

@@ -131,6 +131,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         _lastHeard = now;
         _nextBeat = now;
         Generation++;
+        _protocolDueAt = welcome.Session.IsOfLastRelease ? now : null;
         SendFence(effects);
         if (times.EndsWhenSilent)
             effects.Add(new ConnectionEffect.Send(SessionProtocol.Heartbeat.EndWhenSilent));
@@ -262,7 +263,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         }
 
         while (_phase == Phase.Connected && _pending.Count < OutstandingMax && _toGiveBackAgain.TryDequeue(out var release))
-            SendRelease(release, effects);
+            SendWithoutCall(release, effects);
         Flush(now, effects);
     }
 

@@ -19,8 +19,7 @@ const readable = text => text.replace(/\\x5c(?!x[0-9a-fA-F]{2})/g, "\\");
 const filterOf = what => $(`${what}-filter`).value.replace(/\\(?!x[0-9a-fA-F]{2})/g, "\\x5c");
 const searchOf = what => ({ filter: filterOf(what), first: chosen[`${what}First`] ?? 0 });
 
-/** Undefined: a host of 0.9 does not say. */
-const expirationText = at => at === null ? "never" : at === undefined ? NONE : new Date(at).toLocaleString("sv-SE");
+const expirationText = at => at === null ? "never" : new Date(at).toLocaleString("sv-SE");
 
 async function askContent(what, parameters) {
   const mine = round, answer = await askWithProof(what, parameters);
@@ -72,7 +71,7 @@ async function showChosen() {
   put($("refusal"), "");
 }
 
-/** A host of 0.9 lacks this route, and the page then shows the public texts. */
+/** If the host refuses, the page shows the public texts. */
 async function askAlarms() {
   const answer = await askWithProof("alarms");
   privateAlarms = answer.ok ? JSON.parse(answer.text).rows : [];

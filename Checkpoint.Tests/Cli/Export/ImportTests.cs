@@ -161,24 +161,6 @@ public sealed class ImportTests : IDisposable
         Assert.Equal(made, host.Received.OfType<SessionProtocol.Unlink>().Select(unlink => unlink.Name).ToHashSet());
     }
 
-    [Theory(DisplayName = "Before the upgrade, and at a host of 0.9, a checkpoint with the retention 0 gets an hour, and import says so")]
-    [InlineData(AisStatus.NotSupported)]
-    [InlineData(AisStatus.BadFlags)]
-    public async Task Before_the_upgrade(AisStatus refusal)
-    {
-        WriteMany(1, retention: 0);
-        await using var host = new FakeGateway(request =>
-            request.Command is SessionProtocol.Open open && open.Flags.HasFlag(OwnOpenFlags.KeepsImport)
-                ? [new SessionProtocol.Answer(request.Id, refusal, "unknown flags")]
-                : [AnswerOfEmpty(request)]);
-
-        var run = await CliRun.OfAsync("import", _file.Path, "--socket", host.Path);
-
-        Assert.Equal(ExitCode.Ok, run.ExitCode);
-        Assert.Contains("name0 now has the retention 1h", run.Error, StringComparison.Ordinal);
-        Assert.Equal(3600 * AisTime.NanosecondsPerSecond, Assert.Single(host.Received.OfType<SessionProtocol.SetRetention>()).Duration);
-    }
-
     private void WriteMany(int count, long retention)
     {
         using var stream = File.Create(_file.Path);

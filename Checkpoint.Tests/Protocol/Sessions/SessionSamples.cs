@@ -31,8 +31,8 @@ internal static class SessionSamples
         ("gap", new Gap(3, 78)),
         ("change-credit", new ChangeCredit(3, 16)),
         ("call-traced", new CallTraced("Set", AisStatus.Timeout, 1_000_000_000, "4bf92f3577b34da6a3ce929d0e0e4736")),
-        .. Requests().Select((command, i) => (Named("request", command), (IMessage)new Request((ulong)i + 1, 5_000_000_000, command))),
-        .. Results().Select((body, i) => (Named("answer", body), (IMessage)new Answer((ulong)i + 1, AisStatus.Ok, Body: body))),
+        .. Numbered(Requests(), (id, command) => (Named("request", command), new Request(id, 5_000_000_000, command))),
+        .. Numbered(Results(), (id, body) => (Named("answer", body), new Answer(id, AisStatus.Ok, Body: body))),
         ("answer-plain", new Answer(1, AisStatus.Ok)),
         ("answer-refused", new Answer(2, AisStatus.NotExist, "section s9 does not exist", 3)),
         ("changed-own", new Changed(3, 78, [new(SectionChangeKind.Written, Section, 5, 6)]) { IsOwn = true }),
@@ -59,6 +59,10 @@ internal static class SessionSamples
         _ => $"{kind}-{message.GetType().Name}",
     };
 
+    /// <summary>A null stands for a kind that was removed, so that later samples keep their ids and bytes.</summary>
+    private static IEnumerable<(string, IMessage)> Numbered<T>(IEnumerable<T?> parts, Func<ulong, T, (string, IMessage)> sample)
+        where T : class => parts.Index().Where(part => part.Item is not null).Select(part => sample((ulong)part.Index + 1, part.Item!));
+
     private static ReadOnlyMemory<byte> LastPage()
     {
         var page = new WireWriter();
@@ -68,7 +72,7 @@ internal static class SessionSamples
         return page.Written;
     }
 
-    private static IEnumerable<Command> Requests() =>
+    private static IEnumerable<Command?> Requests() =>
     [
         new Open(Name, OpenFlags.Read | OpenFlags.Write | OpenFlags.Create, Attributes),
         new Open(Name, OpenFlags.Read, null),
@@ -122,18 +126,18 @@ internal static class SessionSamples
         new Lookup(3, [new(Section, 0, 4)]),
         new Scan(3, 7),
         new ReadStale(Name, Section),
-        new ListTaggedCheckpoints(),
+        null,
         new GetNodeRedis(),
         new CloseUnused(Name),
         new GetRedisRefusals(),
         new ListVersion3Checkpoints(),
         new GetNodeDelays(),
         new RaiseLimits(3, new(5, 6, 7, 8)),
-        new ListRaised("n"),
+        null,
         new MirrorProtocol.JoinMirror("far", Guid.AllBitsSet, Guid.Empty, 9, 5, "a", [6, 7]),
         new MirrorProtocol.GetMirrors(),
         new MirrorProtocol.PreparePromotion(),
-        new MirrorProtocol.RecordPromotion(true),
+        new MirrorProtocol.EndPromotion(),
         new TrackAndCompare(3),
         new ScanLocal(3, 0),
         new ReportMissedChanges(Name, MissedChangesCause.CheckpointLost),
@@ -146,7 +150,7 @@ internal static class SessionSamples
         new MirrorProtocol.FindDeletions([new(Guid.AllBitsSet)]),
     ];
 
-    private static IEnumerable<Result> Results() =>
+    private static IEnumerable<Result?> Results() =>
     [
         new Opened(3, Incarnation, Attributes),
         new Status(new CheckpointDescriptor(Attributes, 2, 1000)),
@@ -180,7 +184,7 @@ internal static class SessionSamples
         new NodeRedis([new("u", 1, 2, 3, 4, 5)], [new("u", 1, "d", new(2, 3, 4), 5, true, 6)]),
         new RedisRefusals([new("u", "c", 1, 2, "r")]),
         new NodeDelays([new(new("a:1", 1), new("b:1", 2), 3)]),
-        new RaisedList([new("n", new(5, 6, 7, 8))]),
+        null,
         new MirrorProtocol.JoinAccepted("a"),
         new MirrorProtocol.NodeMirrors(Guid.AllBitsSet, 5, 6, [new("far", MirrorState.Copying, "d", "a", true, 7, 8)]),
         new MirrorProtocol.MirrorStatus(new("far", MirrorState.Promoted, "d", "a", true, 7, 8), Guid.AllBitsSet, 1, 2, 3, 4, ["f"]),

@@ -81,20 +81,6 @@ public sealed class RedisEventTests() : ConnectedRedisTests(2)
         Assert.Equal("evicted old; set new", await EventsAsync(subscriber, 2));
     }
 
-    [Fact(DisplayName = "A cluster of 0.9 gets only the commits that it knows, and the operator is told of the missing events")]
-    public async Task Before_the_upgrade()
-    {
-        Host.Protocol = ProtocolFor.RedisTransactions - 1;
-        using var subscriber = await SubscribeAsync();
-
-        Assert.Equal("+OK", await Client.SayAsync("CONFIG SET notify-keyspace-events Egx"));
-        await Client.SayAsync("WATCH k; MULTI; HSET h f v; EXEC; FLUSHDB");
-
-        Assert.Equal("set h; del h", await EventsAsync(subscriber, 2));
-        Assert.All(Host.Commits, commit => Assert.True(commit.Events is null && commit.Conditions.All(one => one.Since is null)));
-        Assert.Contains("checkpoint upgrade", await Host.WarningWithAsync("config|set"));
-    }
-
     private static async Task<string> EventsAsync(RespClient subscriber, int count)
     {
         List<string> events = [];

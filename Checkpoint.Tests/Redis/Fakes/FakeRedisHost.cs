@@ -93,8 +93,6 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
     /// <summary>While this is set, all that it sends to its peers is lost.</summary>
     public bool IsMute { get; set; }
 
-    public int Protocol { get; set; } = HostProtocol.Version;
-
     public int CopiesOf(IEnumerable<CheckpointName> names) => Others.Count;
 
     public IReadOnlyList<HostId> Peers() => [.. Others.Keys];

@@ -26,7 +26,6 @@ public readonly record struct SectionExpiration
 
     /// <summary>
     /// The service deletes the section so long after a host has received the write. Only the hosts' clocks count, not the program's.
-    /// A write with it gets NOT_SUPPORTED until <c>checkpoint upgrade</c> has ended the protocol of 0.9.
     /// </summary>
     /// <param name="duration"><see cref="Timeout.InfiniteTimeSpan"/> is <see cref="Never"/>; so is all above 146 years.</param>
     /// <exception cref="ArgumentOutOfRangeException">It is negative.</exception>

@@ -33,7 +33,7 @@ internal sealed class GracePeriod(ICheckpoint leases, string epoch, TimeSpan len
         if (_isRecorded || Left > TimeSpan.Zero)
             return;
 
-        // Nodes of 0.9 create it with a retention of one hour, after which an application that was stopped would wait again.
+        // A stored checkpoint may have a retention of one hour, after which an application that was stopped would wait again.
         await leases.SetRetentionAsync(Timeout.InfiniteTimeSpan).ConfigureAwait(false);
         await leases.SetAsync(_record, _epoch).ConfigureAwait(false);
     }

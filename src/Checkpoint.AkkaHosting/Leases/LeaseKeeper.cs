@@ -228,7 +228,7 @@ internal sealed class LeaseKeeper
         // A call that gets no answer must leave time for another attempt.
         using var limit = new CancellationTokenSource(session.HeartbeatTimeout / 3, _setup.Clock);
         var sentAt = _setup.Clock.GetTimestamp();
-        var isKnown = !session.IsUnlinked() && Block(() => session.TryHeartbeatAsync(limit.Token));
+        var isKnown = Block(() => session.TryHeartbeatAsync(limit.Token));
         if (!isKnown)
             return false;
 

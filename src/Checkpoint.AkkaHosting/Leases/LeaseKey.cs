@@ -29,9 +29,6 @@ internal sealed class LeaseKey
 
     public static bool IsReservation(SectionId id) => Encoding.UTF8.GetString(id.Bytes.Span).StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Where a node of 0.9 keeps a copy of its reservation.</summary>
-    public static SectionId CopyOf(SectionId reservation) => new(reservation.Bytes[Prefix.Length..].ToArray());
-
     public static string SessionOf(SectionContent reservation) => Encoding.UTF8.GetString(reservation.Data.Span).Split(' ')[0];
 
     public byte[] ContentIn(string session) => Encoding.UTF8.GetBytes(session + _owner);

@@ -1,4 +1,3 @@
-using Checkpoint.Client.Connection;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
@@ -18,16 +17,15 @@ internal sealed class LeaseSession
     private static readonly CheckpointName Name = AkkaLeases.Checkpoint;
 
     private readonly Lock _gate = new();
-    private readonly ICheckpointClient _client;
     private readonly ICheckpoint _leases;
     private readonly LeaseSetup _setup;
     private readonly string _epoch;
     private long? _renewedAt;
     private volatile bool _isRetired;
 
-    private LeaseSession(ICheckpointClient client, ICheckpoint leases, LeaseSetup setup, SectionContent heartbeat)
+    private LeaseSession(ICheckpoint leases, LeaseSetup setup, SectionContent heartbeat)
     {
-        (_client, _leases, _setup) = (client, leases, setup);
+        (_leases, _setup) = (leases, setup);
         _epoch = GracePeriod.EpochOf(heartbeat.Position);
         Grace = new GracePeriod(leases, _epoch, setup.Grace, setup.Clock);
         Reservations = new Reservations(this, leases);
@@ -62,7 +60,7 @@ internal sealed class LeaseSession
 
         // An operator may have raised the limits.
         var leases = await client.TryOpenFollowingAsync(Name, CancellationToken.None).ConfigureAwait(false)
-            ?? await CheckpointOwner.FollowNameAsync(access => client.OpenOrCreateAsync(Name, access: access)).ConfigureAwait(false);
+            ?? await client.OpenOrCreateAsync(Name, access: CheckpointOwner.Following).ConfigureAwait(false);
         try
         {
             var sessions = new SessionList(leases, setup.Clock);
@@ -70,37 +68,18 @@ internal sealed class LeaseSession
             var sentAt = setup.Clock.GetTimestamp();
             await sessions.AddAsync(id).ConfigureAwait(false);
             var heartbeat = await leases.ReadSectionAsync(SessionList.HeartbeatOf(id)).ConfigureAwait(false);
-            var session = new LeaseSession(client, leases, setup, heartbeat) { Id = id, Sessions = sessions, _renewedAt = sentAt };
+            var session = new LeaseSession(leases, setup, heartbeat) { Id = id, Sessions = sessions, _renewedAt = sentAt };
             await session.Grace.ReadAsync().ConfigureAwait(false);
             return session;
         }
         catch
         {
-            await CloseAsync(leases).ConfigureAwait(false);
+            await leases.DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }
 
     public bool IsInEpoch(SectionPosition written) => GracePeriod.EpochOf(written) == _epoch;
-
-    /// <summary>With the protocol of 0.9, the handle of an unlinked checkpoint keeps working, while later nodes get a new one.</summary>
-    public bool IsUnlinked()
-    {
-        if (_leases is SessionCheckpoint { FollowsName: true })
-            return false; // The hosts refuse its next heartbeat.
-        using var limit = new CancellationTokenSource(_setup.Times.HeartbeatInterval / 4, _setup.Clock);
-        try
-        {
-            var named = BlockingCalls.Run(() => _client.TryOpenAsync(Name, limit.Token));
-            _ = CloseAsync(named);
-            return named?.Incarnation != _leases.Incarnation;
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or CheckpointException)
-        {
-            // An open can wait for a joining host or for the journal, and neither may cost a lease.
-            return false;
-        }
-    }
 
     /// <returns>False if the hosts have lost this session.</returns>
     public async Task<bool> TryHeartbeatAsync(CancellationToken cancel)
@@ -131,18 +110,12 @@ internal sealed class LeaseSession
     public Task RetireAsync()
     {
         _isRetired = true;
-        return CloseAsync(_leases);
+        return _leases.DisposeAsync().AsTask();
     }
 
     public void Expire()
     {
         lock (_gate)
             _renewedAt = null;
-    }
-
-    private static async Task CloseAsync(ICheckpoint? checkpoint)
-    {
-        if (checkpoint is not null)
-            await checkpoint.DisposeAsync().ConfigureAwait(false);
     }
 }

@@ -2,8 +2,6 @@ namespace Checkpoint.Client;
 
 /// <summary>
 /// Reads and writes reservations for one session. A lease is free if it has no reservation, or if that names a removed session.
-/// A node of 0.9 also writes a copy of its reservation, and takes one that is left alone for another owner until it expires after three
-/// minutes. So whoever replaces or deletes a reservation deletes that copy.
 /// </summary>
 internal sealed class Reservations(LeaseSession session, ICheckpoint leases)
 {
@@ -15,8 +13,7 @@ internal sealed class Reservations(LeaseSession session, ICheckpoint leases)
             return null;
         return new CheckpointTransaction()
             .IfUnchanged(key.Section, found?.Position)
-            .Set(key.Section, key.ContentIn(session.Id))
-            .Delete(LeaseKey.CopyOf(key.Section));
+            .Set(key.Section, key.ContentIn(session.Id));
     }
 
     /// <returns>Null if the lease has changed since the transaction was prepared.</returns>
@@ -79,7 +76,7 @@ internal sealed class Reservations(LeaseSession session, ICheckpoint leases)
     }
 
     private ValueTask<bool> TryDeleteAsync(SectionId id, SectionPosition position) =>
-        leases.TryCommitAsync(new CheckpointTransaction().IfUnchanged(id, position).Delete(id).Delete(LeaseKey.CopyOf(id)));
+        leases.TryCommitAsync(new CheckpointTransaction().IfUnchanged(id, position).Delete(id));
 
     private async Task<bool> HasSessionAsync(SectionContent reservation, CancellationToken cancel)
     {

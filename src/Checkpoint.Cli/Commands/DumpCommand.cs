@@ -24,7 +24,7 @@ public static class DumpCommand
         return ids.Length > 0 ? DumpNamedAsync(invocation, name, ids, cancel) : DumpAllAsync(invocation, name, raw, cancel);
     }
 
-    /// <summary>Unlike <c>get</c>, it writes a whole JSON document even when a section is missing, as 0.9 does.</summary>
+    /// <summary>Unlike <c>get</c>, it writes a whole JSON document even when a section is missing, as 0.10 does.</summary>
     private static async Task DumpNamedAsync(Invocation invocation, CheckpointName name, SectionId[] ids, CancellationToken cancel)
     {
         await using var link = await invocation.ConnectAsync(cancel);

@@ -88,8 +88,6 @@ public static class ImportCommand
 
         if (importer.Expired > 0)
             notes.Add($"{importer.Expired} sections have expired since the export: they are skipped");
-        notes.AddRange(importer.KeptForAnHour.Select(name =>
-            $"{name} now has the retention 1h: to keep its own until its first open, import it after 'checkpoint upgrade'"));
         Report(invocation, path, input.Plan, importer, notes);
     }
 

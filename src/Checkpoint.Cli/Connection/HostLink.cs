@@ -160,18 +160,8 @@ public sealed class HostLink : IAsyncDisposable
 
     /// <summary>Opens an existing checkpoint. One that an import has kept for its first program stays kept.</summary>
     /// <inheritdoc cref="CallAsync{T}"/>
-    public async Task<ICheckpoint> VisitAsync(CheckpointName name, OpenFlags access, CancellationToken cancel)
-    {
-        try
-        {
-            return await CallAsync(client => client.OpenAsync(name, access | OwnOpenFlags.KeepsImport, cancel), cancel);
-        }
-        catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
-        {
-            // The protocol of 0.9 keeps no import.
-            return await CallAsync(client => client.OpenAsync(name, access, cancel), cancel);
-        }
-    }
+    public Task<ICheckpoint> VisitAsync(CheckpointName name, OpenFlags access, CancellationToken cancel) =>
+        CallAsync(client => client.OpenAsync(name, access | OwnOpenFlags.KeepsImport, cancel), cancel);
 
     /// <summary>A question that only operators have.</summary>
     /// <inheritdoc cref="CallAsync{T}"/>
@@ -209,7 +199,7 @@ public sealed class HostLink : IAsyncDisposable
         }
     }
 
-    /// <summary>For commands that send content, because hosts of 0.9 may still run a cluster that cannot store it.</summary>
+    /// <summary>For commands that change something before their first open, which a cluster of 0.10 may still refuse.</summary>
     /// <exception cref="CliFailure">The cluster's protocol is older than this release speaks.</exception>
     public async Task RequireProtocolAsync(CancellationToken cancel)
     {
@@ -218,8 +208,9 @@ public sealed class HostLink : IAsyncDisposable
         {
             throw CliFailure.Refused(
                 AisStatus.NotSupported,
-                $"{HostName} runs a cluster of host protocol {protocol}, and this command needs {HostProtocol.Oldest}; nothing was changed",
-                "once all its hosts run 0.9, run 'checkpoint upgrade' there");
+                $"{HostName} runs a {(IsMirror ? "mirror" : "cluster")} of host protocol {protocol}, "
+                + $"and this command needs {HostProtocol.Oldest}; nothing was changed",
+                IsMirror ? "restart the mirror with this release" : "once all its hosts run 0.10, run 'checkpoint upgrade' there");
         }
 
         async ValueTask<int> ProtocolAsync(CheckpointClient client)
@@ -230,8 +221,8 @@ public sealed class HostLink : IAsyncDisposable
     }
 
     /// <summary>
-    /// Call it before Redis keys are read. A host of 0.9 takes a session that has not asked this question for an older command line: it
-    /// converts collections, and refuses to export keys above 64 MiB.
+    /// An export must also work where the step to 0.10 is still to be taken. A host there takes a session that has not asked this question
+    /// for an older command line: it converts collections, and refuses keys above 64 MiB.
     /// </summary>
     public Task DeclareAllFormatsAsync(CancellationToken cancel) =>
         _declared ??= AskAsync<SessionProtocol.CheckpointList>(new SessionProtocol.ListVersion3Checkpoints(), cancel);

@@ -17,7 +17,6 @@ public sealed class KeyTypes
             return types;
 
         // A host that is catching up does not list the checkpoint among those with Redis keys, so only a scan can tell.
-        await link.DeclareAllFormatsAsync(cancel);
         var cursor = 0u;
         do
         {

@@ -85,5 +85,5 @@ internal sealed class ExportReport(string path)
 internal sealed record ExportJson(
     string File, IEnumerable<ExportedCheckpointJson> Checkpoints, int EphemeralLeftOut, IEnumerable<string> Notes);
 
-/// <param name="OneMoment">Always true, because each checkpoint comes from a snapshot. Scripts written for 0.9 read it.</param>
+/// <param name="OneMoment">Always true, because each checkpoint comes from a snapshot. Scripts written for 0.10 read it.</param>
 internal sealed record ExportedCheckpointJson(string SafCkpt, int Sections, long Bytes, bool OneMoment, int CorruptedLeftOut);

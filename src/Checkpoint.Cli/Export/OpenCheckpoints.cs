@@ -43,9 +43,8 @@ internal static class OpenCheckpoints
                 await link.CloseAsync(opened, cancel);
             return true;
         }
-        catch (CheckpointException refused) when (refused.Status == AisStatus.Busy || OwnOpenFlags.IsUnknown(refused.Status))
+        catch (CheckpointException refused) when (refused.Status == AisStatus.Busy)
         {
-            // With the protocol of 0.9, no handle follows a name.
             return false;
         }
     }

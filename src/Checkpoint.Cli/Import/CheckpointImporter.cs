@@ -23,7 +23,6 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <summary>Nanoseconds. With less, a checkpoint is likely to be gone before its program has started.</summary>
     private const long ShortRetention = 60 * AisTime.NanosecondsPerSecond;
 
-    private readonly ConcurrentQueue<CheckpointName> _keptForAnHour = [];
     private readonly ConcurrentDictionary<CheckpointName, Target> _made = [];
     private readonly ConcurrentQueue<CheckpointName> _deleted = [];
     private readonly ImportSteps _steps = new();
@@ -44,9 +43,6 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
 
     /// <summary>The replaced checkpoints that it has deleted so far, or has tried to.</summary>
     public IReadOnlyCollection<CheckpointName> Deleted => _deleted;
-
-    /// <summary>Those whose retention was raised, because the protocol of 0.9 cannot keep them until their first open.</summary>
-    public IEnumerable<CheckpointName> KeptForAnHour => _keptForAnHour;
 
     public async Task RunAsync(Stream file, IReadOnlyList<PlannedCheckpoint> plan, CancellationToken cancel)
     {
@@ -184,7 +180,9 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
 
         var first = checkpoint.LimitsAtCreation;
         var attributes = first?.ApplyTo(checkpoint.Attributes) ?? checkpoint.Attributes;
-        var made = await CreateAsync(target, checkpoint, attributes, cancel);
+        var keeps = checkpoint.Retention < ShortRetention ? OwnOpenFlags.KeepsImport : OpenFlags.None;
+        var flags = OpenFlags.Read | OpenFlags.Write | OwnOpenFlags.Imports | keeps;
+        var made = await link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, flags, cancel), cancel);
         target.Opened = made;
         _made[checkpoint.Name] = target;
         if ((await link.CallAsync(client => client.ShowAsync(checkpoint.Name, cancel), cancel)) is { NumOpeners: > 1 } or { UsedSize: > 0 })
@@ -199,31 +197,6 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
             await link.CallAsync(_ => made.SetActiveReplicaAsync(cancel), cancel);
         if (target.Retention != attributes.RetentionDuration)
             await link.CallAsync(client => client.SetRetentionAsync(made, target.Retention, cancel), cancel);
-    }
-
-    private async Task<ICheckpoint> CreateAsync(
-        Target target, ExportRecord.Checkpoint checkpoint, CreationAttributes attributes, CancellationToken cancel)
-    {
-        const OpenFlags Access = OpenFlags.Read | OpenFlags.Write;
-        var isShort = checkpoint.Retention < ShortRetention;
-        try
-        {
-            return await OpenAsync(Access | OwnOpenFlags.Imports | (isShort ? OwnOpenFlags.KeepsImport : OpenFlags.None));
-        }
-        catch (CheckpointException refused) when (OwnOpenFlags.IsUnknown(refused.Status))
-        {
-            // The protocol of 0.9 has only the retention to keep it.
-            if (isShort && retentionMin == 0)
-            {
-                target.Retention = LongRetention;
-                _keptForAnHour.Enqueue(checkpoint.Name);
-            }
-
-            return await OpenAsync(Access);
-        }
-
-        Task<ICheckpoint> OpenAsync(OpenFlags flags) =>
-            target.Link.CallAsync(client => client.OpenExactlyAsync(checkpoint.Name, attributes, flags, cancel), cancel);
     }
 
     private async Task AddAsync(Target target, ExportRecord.Section section, CancellationToken cancel)
@@ -307,8 +280,6 @@ public sealed class CheckpointImporter(HostLink host, IReadOnlySet<CheckpointNam
     /// <param name="Retention">Nanoseconds.</param>
     private sealed record Target(HostLink Link, long Retention)
     {
-        public long Retention { get; set; } = Retention;
-
         /// <summary>Set by its first step.</summary>
         public ICheckpoint Opened { get; set; } = null!;
     }

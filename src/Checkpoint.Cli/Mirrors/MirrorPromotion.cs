@@ -47,6 +47,7 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         // Without it, a second command would take this one for interrupted, and delete what it has imported.
         using var turn = DirectoryLock.TryTake(Path.GetDirectoryName(FileCalls.RealPath(mirror.SocketPath))!) ?? throw CliFailure.Refused(
             AisStatus.Busy, $"another command is promoting the mirror {mirror.HostName}; nothing was done", "wait for its end");
+        await mirror.RequireProtocolAsync(cancel);
         var status = await mirror.AskAsync<MirrorStatus>(new GetMirrors(), cancel);
         var isResumed = status.Report.State == MirrorState.Promoting;
         if (status.Cluster == Guid.Empty)
@@ -82,7 +83,7 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
         try
         {
             var imported = await ImportAsync(status, backup, cancel);
-            await mirror.AskAsync<MirrorStatus>(new RecordPromotion(IsDone: true), CancellationToken.None);
+            await mirror.AskAsync<MirrorStatus>(new EndPromotion(), CancellationToken.None);
             return imported;
         }
         catch
@@ -93,7 +94,7 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
     }
 
     private async Task<IReadOnlyList<SessionId>> RecallImportersAsync(CancellationToken cancel) =>
-        await SiteMoves.AreKnownAsync(mirror, cancel) ? (await mirror.AskAsync<KnownImporters>(new GetImporters(), cancel)).Sessions : [];
+        (await mirror.AskAsync<KnownImporters>(new GetImporters(), cancel)).Sessions;
 
     private async Task<MirrorStatus> BeginAsync(
         MirrorStatus status, Move move, PromotionSource? source, string backup, CancellationToken cancel)
@@ -112,25 +113,17 @@ internal sealed class MirrorPromotion(Invocation invocation, HostLink mirror, Ho
                 "make sure that the first site is switched off and stays so, and add --yes");
         var begin = new BeginPromotion(move, await _target.SessionsForAsync(plan.Arriving, cancel));
         if (source is null)
-            return await StopMirrorAsync(begin, cancel);
+            return await mirror.AskAsync<MirrorStatus>(begin, cancel);
         try
         {
             await source.StopWritesAsync(status, cancel);
-            return await StopMirrorAsync(begin, cancel);
+            return await mirror.AskAsync<MirrorStatus>(begin, cancel);
         }
         catch
         {
             await source.AbandonAsync();
             throw;
         }
-    }
-
-    private async Task<MirrorStatus> StopMirrorAsync(BeginPromotion begin, CancellationToken cancel)
-    {
-        if (await SiteMoves.AreKnownAsync(mirror, cancel))
-            return await mirror.AskAsync<MirrorStatus>(begin, cancel);
-        Say("note: the mirror runs 0.9, so it cannot make the first site refuse writes");
-        return await mirror.AskAsync<MirrorStatus>(new RecordPromotion(IsDone: false), cancel);
     }
 
     /// <summary>In a disaster nobody can correct the first site's clock, so a forced promotion goes on.</summary>

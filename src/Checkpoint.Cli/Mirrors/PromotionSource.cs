@@ -27,8 +27,6 @@ internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider c
     /// <exception cref="CliFailure">A program has a mirrored checkpoint open, or the site does not answer.</exception>
     public async Task StopWritesAsync(MirrorStatus status, CancellationToken cancel)
     {
-        if (!await SiteMoves.AreKnownAsync(mirror, cancel))
-            throw TooOld("a mirror of 0.9 cannot make the first site refuse writes to the moved checkpoints");
         var isResumed = status.Report.State == MirrorState.Promoting;
 
         // The first pass keeps a promotion that must fail from stopping any program.
@@ -54,11 +52,6 @@ internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider c
         }
     }
 
-    private static CliFailure TooOld(string why) => CliFailure.Refused(
-        AisStatus.NotSupported,
-        $"nothing was done: {why}",
-        $"upgrade the mirror and the first site's hosts, and run 'checkpoint upgrade' there. Or, {ForceAdvice}");
-
     private async Task RecordMoveAsync(CancellationToken cancel)
     {
         _mayHaveMoved = true;
@@ -66,14 +59,20 @@ internal sealed class PromotionSource(HostLink mirror, Move move, TimeProvider c
         {
             await mirror.AskAsync<MirrorStatus>(new RecordMove(move), cancel);
         }
+        catch (CheckpointException old) when (old.Status == AisStatus.NotSupported)
+        {
+            // A mirror of 0.10 may follow a cluster below protocol 11.
+            throw CliFailure.Refused(
+                old.Status,
+                $"nothing was done: {old.Reason}",
+                $"upgrade the first site's hosts to 0.10, and run 'checkpoint upgrade' there. Or, {ForceAdvice}");
+        }
         catch (CheckpointException refused)
         {
-            throw refused.Status == AisStatus.NotSupported
-                ? TooOld(refused.Reason)
-                : CliFailure.Refused(
-                    refused.Status,
-                    $"nothing was done. The first site has not recorded the move: {refused.Reason}",
-                    "'checkpoint status' there shows its alarms");
+            throw CliFailure.Refused(
+                refused.Status,
+                $"nothing was done. The first site has not recorded the move: {refused.Reason}",
+                "'checkpoint status' there shows its alarms");
         }
     }
 

@@ -79,7 +79,7 @@ internal sealed class PromotionTarget(HostLink link, HostLink mirrorLink, TimePr
 
         // Nothing can have moved away from a cluster without a mirror.
         var own = await link.AskAsync<NodeMirrors>(new GetMirrors(), cancel);
-        if (own.Rows.Count > 0 && await SiteMoves.AreKnownAsync(link, cancel))
+        if (own.Rows.Count > 0)
             await SiteMoves.ReleaseAsync(link, source, names ?? [NamePattern.All], cancel);
     }
 

@@ -7,12 +7,7 @@ namespace Checkpoint.Cli.Mirrors;
 /// <summary>The checkpoints that have moved away from a cluster, and to which it therefore takes no write.</summary>
 internal static class SiteMoves
 {
-    /// <summary>Whether a cluster or a mirror knows of moves. One of 0.9 would end the session at such a command.</summary>
-    public static async Task<bool> AreKnownAsync(HostLink link, CancellationToken cancel) =>
-        (await link.AskAsync<NodeHosts>(new GetNodeHosts(), cancel)).Protocol >= ProtocolFor.MovedCheckpoints;
-
-    public static async Task<MoveList> ReadAsync(HostLink link, CancellationToken cancel) =>
-        await AreKnownAsync(link, cancel) ? await TableOf(link, cancel).ReadAsync() : MoveList.Empty;
+    public static Task<MoveList> ReadAsync(HostLink link, CancellationToken cancel) => TableOf(link, cancel).ReadAsync();
 
     /// <summary>No mirror follows a checkpoint with the level memory, so no promotion moves it.</summary>
     public static async Task<bool> IsSavedAsync(HostLink link, CheckpointName name, CancellationToken cancel) =>

@@ -38,13 +38,11 @@ internal sealed class TargetContent(HostLink target, HostLink mirror, PromotionC
         }
     }
 
-    /// <summary>A cluster with the protocol of 0.9 cannot be asked, so each of its checkpoints counts as written.</summary>
     private async Task<Dictionary<CheckpointName, WriteHistory>> WritesOfAsync(List<CheckpointRow> rows, CancellationToken cancel)
     {
-        var canAsk = await SiteMoves.AreKnownAsync(target, cancel);
         Dictionary<CheckpointName, WriteHistory> writes = [];
         foreach (var name in rows.Select(row => row.Name))
-            writes[name] = canAsk ? (await target.AskAsync<CheckpointWrites>(new GetWrites(name), cancel)).History : WriteHistory.Unknown;
+            writes[name] = (await target.AskAsync<CheckpointWrites>(new GetWrites(name), cancel)).History;
         return writes;
     }
 

@@ -1,9 +1,6 @@
 namespace Checkpoint.Protocol;
 
-/// <summary>
-/// Open flags that only our .NET client and command line send. They need <see cref="ProtocolFor.RetentionFlags"/>: before it a host
-/// answers NOT_SUPPORTED, and a host of 0.9 answers BAD_FLAGS.
-/// </summary>
+/// <summary>Open flags that only our .NET client and command line send.</summary>
 internal static class OwnOpenFlags
 {
     /// <summary>Setting the retention through this handle never shortens it, so the longest of concurrent raises wins.</summary>
@@ -36,7 +33,4 @@ internal static class OwnOpenFlags
 
     /// <summary>Only the reason tells an unlinked checkpoint from one that was lost.</summary>
     public static bool IsUnlinked(string? reason) => reason?.EndsWith(UnlinkedSuffix, StringComparison.Ordinal) == true;
-
-    /// <summary>Whether the answer to an open with one of these flags means that the cluster does not have it yet.</summary>
-    public static bool IsUnknown(AisStatus status) => status is AisStatus.NotSupported or AisStatus.BadFlags;
 }

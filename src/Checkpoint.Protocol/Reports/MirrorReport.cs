@@ -23,7 +23,7 @@ internal enum MirrorState : byte
 /// <param name="Lag">Nanoseconds since its saved round began; without one, since the mirror started.</param>
 /// <param name="LagMax">
 /// Nanoseconds. A mirror with <see cref="Warnings"/> gives them here as a negative number. The format has no other place for them,
-/// and hosts and mirrors of 0.9 use this one.
+/// and hosts and mirrors of 0.10 use this one.
 /// </param>
 internal sealed record MirrorReport(string Name, MirrorState State, string Detail, string Sender, bool HasRound, long Lag, long LagMax)
 {

@@ -92,14 +92,6 @@ internal static class AdministrationCodec
                 to.U8(50);
                 RedisReportCodec.Write(to, refusals);
                 break;
-            case RaisedList raised:
-                to.U8(52);
-                to.List(raised.Rows, static (to, row) =>
-                {
-                    to.Name(row.Name);
-                    to.Limits(row.AtCreation);
-                });
-                break;
             case MirrorProtocol.MirrorResult mirror:
                 to.U8(53);
                 MirrorCodec.Write(to, mirror);
@@ -136,7 +128,6 @@ internal static class AdministrationCodec
         Activity activity => (8L * activity.Bounds.Count) + activity.Calls.Sum(row => 16L + (4L * row.Call.Length) + (8L * row.Counts.Count)) + (24L * activity.Updates.Count),
         Members members => MemberCodec.SizeOf(members),
         MirrorProtocol.MirrorResult mirror => MirrorCodec.SizeOf(mirror),
-        RaisedList raised => raised.Rows.Sum(row => 4L + row.Name.Bytes.Length + LimitSetWire.SizeBytes),
         NodeDelays delays => delays.Rows.Sum(row => 32L + (4L * (row.One.Address.Length + row.Other.Address.Length))),
         NodeHosts hosts => HostReportCodec.SizeOf(hosts),
         SnapshotChunk chunk => 8L + chunk.Bytes.Length,

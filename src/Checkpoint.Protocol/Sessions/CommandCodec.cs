@@ -152,13 +152,11 @@ internal static class CommandCodec
             50 => new Upgrade(from.Bool()),
             51 => new ReadSnapshot(from.Incarnation(), from.I32(), from.Bool()),
             52 => new GetNodeRelays(),
-            53 => new ListTaggedCheckpoints(),
             54 => new GetNodeRedis(),
             55 => new CloseUnused(from.Name()),
             56 => new GetRedisRefusals(),
             57 => new ListVersion3Checkpoints(),
             58 => new GetNodeDelays(),
-            59 => new ListRaised(from.Bool() ? from.Name() : null),
             60 => MirrorCodec.ReadCommand(ref from),
             _ => throw new WireFormatException($"command {tag} is unknown"),
         };
@@ -267,9 +265,6 @@ internal static class CommandCodec
             case GetNodeRelays:
                 to.U8(52);
                 break;
-            case ListTaggedCheckpoints:
-                to.U8(53);
-                break;
             case GetNodeRedis:
                 to.U8(54);
                 break;
@@ -285,12 +280,6 @@ internal static class CommandCodec
             case MirrorProtocol.MirrorCommand mirror:
                 to.U8(60);
                 MirrorCodec.Write(to, mirror);
-                break;
-            case ListRaised list:
-                to.U8(59);
-                to.Bool(list.Name is not null);
-                if (list.Name is not null)
-                    to.Name(list.Name);
                 break;
             case CloseUnused close:
                 to.U8(55);

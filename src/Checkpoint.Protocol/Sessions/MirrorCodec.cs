@@ -35,9 +35,9 @@ internal static class MirrorCodec
             case PreparePromotion:
                 to.U8(3);
                 break;
-            case RecordPromotion record:
+            case EndPromotion:
                 to.U8(4);
-                to.Bool(record.IsDone);
+                to.Bool(true);
                 break;
             case RecordMove record:
                 to.U8(8);
@@ -71,7 +71,7 @@ internal static class MirrorCodec
             Line(ref from), from.Guid(), from.Guid(), from.I32(), from.I64(), Line(ref from), from.List(sizeof(ulong), static (ref from) => from.U64())),
         2 => new GetMirrors(),
         3 => new PreparePromotion(),
-        4 => new RecordPromotion(from.Bool()),
+        4 when from.Bool() => new EndPromotion(),
         5 => new PreparePromotion { Names = from.List(sizeof(uint), static (ref from) => new NamePattern(from.Text())) },
         6 => new GetPreparation(),
         8 => new RecordMove(ReadMove(ref from)),

@@ -60,10 +60,8 @@ internal static class MirrorProtocol
     /// <param name="NotMirrored">The number of checkpoints with the level memory.</param>
     public sealed record PromotionPrepared(HostId Host, long WrittenAt, int NotMirrored) : MirrorResult;
 
-    /// <summary>Makes a mirror record on disk that its promotion has ended. With 0.9, it records the beginning too.</summary>
-    public sealed record RecordPromotion(bool IsDone) : MirrorCommand;
-
-    // The following commands need a mirror or a cluster with ProtocolFor.MovedCheckpoints.
+    /// <summary>Makes a mirror record on disk that its promotion has ended.</summary>
+    public sealed record EndPromotion : MirrorCommand;
 
     /// <summary>What a promotion moves, and to which cluster.</summary>
     /// <param name="Names">Null for all checkpoints.</param>

@@ -2,7 +2,7 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Protocol;
 
-/// <summary>Reads and changes a cluster's <see cref="MoveRecord"/>s through a session. The cluster must have their protocol.</summary>
+/// <summary>Reads and changes a cluster's <see cref="MoveRecord"/>s through a session.</summary>
 /// <param name="call">Throws <see cref="CheckpointException"/> for a refusal.</param>
 internal sealed class MoveTable(Func<Command, Task<Result?>> call)
 {

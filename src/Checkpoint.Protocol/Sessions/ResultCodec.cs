@@ -118,7 +118,6 @@ internal static class ResultCodec
             49 => RedisReportCodec.Read(ref from),
             50 => RedisReportCodec.ReadRefusals(ref from),
             51 => HostReportCodec.ReadDelays(ref from),
-            52 => new RaisedList(from.List(LimitSetWire.SizeBytes, static (ref from) => new RaisedRow(from.Name(), from.Limits()))),
             53 => MirrorCodec.ReadResult(ref from),
             _ => throw new WireFormatException($"result {tag} is unknown"),
         };

@@ -97,7 +97,7 @@ public static class SessionProtocol
         /// <summary>Relay and host send this to each other in every session. Nobody answers it.</summary>
         public static readonly Heartbeat OfRelay = new(long.MaxValue - 1, true);
 
-        /// <summary>From a relay's control session: the relay stops cleanly. A host of 0.9 only answers it, like any heartbeat.</summary>
+        /// <summary>From a relay's control session: the relay stops cleanly.</summary>
         public static readonly Heartbeat RelayStops = new(long.MaxValue - 2, false);
 
         /// <summary>
@@ -352,23 +352,8 @@ public static class SessionProtocol
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
     public sealed record ListCheckpoints : Command;
 
-    /// <summary>Ok with a <see cref="CheckpointList"/> of those that have, or once had, Redis keys. Only 0.9 asks it.</summary>
-    public sealed record ListTaggedCheckpoints : Command;
-
-    /// <summary>
-    /// Ok with a <see cref="CheckpointList"/> of those with streams or large sections. Until it is asked this, a host of 0.9
-    /// converts collections to their oldest encoding for the session, and refuses keys above 64 MiB.
-    /// </summary>
+    /// <summary>Ok with an empty <see cref="CheckpointList"/>. The command line of 0.10 asks it, and ignores the answer.</summary>
     public sealed record ListVersion3Checkpoints : Command;
-
-    /// <summary>Ok with <see cref="RaisedList"/>. Only the command line of 0.9 asks it.</summary>
-    /// <param name="Name">Null lists all names.</param>
-    internal sealed record ListRaised(CheckpointName? Name = null) : Command;
-
-    /// <summary>The linked checkpoints whose limits were raised.</summary>
-    internal sealed record RaisedList(IReadOnlyList<RaisedRow> Rows) : Report;
-
-    internal sealed record RaisedRow(CheckpointName Name, LimitSet AtCreation);
 
     /// <summary>Ok with <see cref="CheckpointDetail"/>, or NOT_EXIST.</summary>
     public sealed record ShowCheckpoint(CheckpointName Name) : Command;

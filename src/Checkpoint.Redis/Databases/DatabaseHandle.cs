@@ -9,8 +9,6 @@ internal sealed class DatabaseHandle(IRedisHost host, IHostSession session, Sess
 
     public IncarnationId Incarnation => opened.Incarnation;
 
-    public int Protocol => host.Protocol;
-
     public long MaxBytes { get; } = host.InFlightMaxBytes;
 
     public long ValueMaxBytes => long.CreateSaturating(opened.Attributes.MaxSectionSize);

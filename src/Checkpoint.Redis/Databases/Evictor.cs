@@ -92,7 +92,7 @@ internal sealed class Evictor(IRedisHost host, TimeSpan timeout)
             keys.ConvertAll(key => new SectionCondition(key.Id, key.Facts.Sequence)),
             keys.ConvertAll(ContentOp (key) => new ContentOp.DeleteSection(key.Id)))
         {
-            Events = KeyEventCodec.Encode(Enumerable.Range(0, keys.Count).Select(index => (index, "evicted")), handle),
+            Events = KeyEventCodec.Encode(Enumerable.Range(0, keys.Count).Select(index => (index, "evicted"))),
         };
         try
         {

@@ -26,9 +26,6 @@ public interface IRedisHost
 
     HostId Self { get; }
 
-    /// <summary>The cluster's host protocol. It is below 11 in a cluster of 0.9, until <c>checkpoint upgrade</c> has run.</summary>
-    int Protocol { get; }
-
     /// <summary>The number of other hosts that have every acknowledged write of these checkpoints. Not for the event loop.</summary>
     int CopiesOf(IEnumerable<CheckpointName> names);
 

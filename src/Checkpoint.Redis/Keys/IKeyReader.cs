@@ -5,9 +5,6 @@ internal interface IKeyReader
 {
     IncarnationId Incarnation { get; }
 
-    /// <inheritdoc cref="IRedisHost.Protocol"/>
-    int Protocol { get; }
-
     /// <summary>Of one transaction.</summary>
     long MaxBytes { get; }
 

@@ -4,11 +4,8 @@ namespace Checkpoint.Redis;
 internal static class KeyEventCodec
 {
     /// <param name="events">Each with the index of the change of its key.</param>
-    /// <returns>Null while the cluster may have hosts of 0.9.</returns>
-    public static byte[]? Encode(IEnumerable<(int Change, string Name)> events, IKeyReader reader)
+    public static byte[] Encode(IEnumerable<(int Change, string Name)> events)
     {
-        if (reader.Protocol < ProtocolFor.RedisTransactions)
-            return null;
         var bytes = new WireWriter();
         foreach (var (change, name) in events)
         {

@@ -94,7 +94,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
     /// <summary>The run has so many keys that a repeat would take seconds.</summary>
     public bool IsLarge => Count > ContentOp.Transaction.CountMax;
 
-    /// <summary>Its commit empties the database, so no further command may join the run. Not for a cluster of 0.9.</summary>
+    /// <summary>Its commit empties the database, so no further command may join the run.</summary>
     public bool DeletesAll { get; set; }
 
     public bool HasChanges
@@ -128,9 +128,6 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
 
     /// <summary>What the run's keys take of the hosts' memory once the result of <see cref="ToTransaction"/> is committed.</summary>
     public long FootprintAfter { get; private set; }
-
-    /// <summary>A primary of 0.9 knows neither <see cref="SectionCondition.AbsentSince"/> nor <see cref="DeletesAll"/>.</summary>
-    public bool IsUpgraded => reader.Protocol >= ProtocolFor.RedisTransactions;
 
     private static ReplyException WrongType => new("WRONGTYPE Operation against a key holding the wrong kind of value");
 
@@ -396,7 +393,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
             throw new LimitException(
                 $"a command, script or transaction may change {ContentOp.Transaction.LargeCountMax} keys: {LimitException.SmallerSteps}");
         conditions.AddRange(ConditionsOfListings());
-        var events = changes.Count > 0 || DeletesAll ? KeyEventCodec.Encode(EventsOfChanges(), reader) : null;
+        var events = changes.Count > 0 || DeletesAll ? KeyEventCodec.Encode(EventsOfChanges()) : null;
         return new(conditions, changes) { Messages = _messages ?? [], Bookkeeping = bookkeeping, Events = events, DeletesAll = DeletesAll };
     }
 
@@ -414,8 +411,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         var (deleted, applied) = Source.LastDeletionOf(key.Id);
         if (deleted > sequence)
             return true;
-        if (IsUpgraded)
-            key.WatchedUpTo ??= applied;
+        key.WatchedUpTo ??= applied;
         return false;
     }
 
@@ -433,7 +429,7 @@ internal sealed class Keyspace(IKeyReader reader, Fetched? fetched, long now, Di
         if (!DependsOnAllKeys)
             return [];
         var unread = Lister.ShownKeys.Where(shown => _keys.GetValueOrDefault(shown.Id)?.Stored is null);
-        return IsUpgraded ? unread.Prepend(Lister.NoNewKey) : unread;
+        return unread.Prepend(Lister.NoNewKey);
     }
 
     private IEnumerable<(int Change, string Name)> EventsOfChanges()

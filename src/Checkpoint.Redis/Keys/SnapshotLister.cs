@@ -18,8 +18,8 @@ internal sealed class SnapshotLister(ISectionSnapshot snapshot)
     public IEnumerable<SectionCondition> ShownKeys =>
         _shown.SelectMany(page => page.Sections).Select(section => new SectionCondition(section.Id, section.Facts.Sequence)).Distinct();
 
-    /// <summary>It stops at the request's <see cref="ListingRequest.FoundMax"/>, or when the keys take so many bytes.</summary>
-    public ScanPage Scan(ListingRequest request, long maxBytes)
+    /// <summary>It stops at the request's <see cref="ListingRequest.FoundMax"/>, and fails if the keys take more bytes.</summary>
+    public ScanPage Show(ListingRequest request, long maxBytes)
     {
         List<(SectionId Id, SectionFacts Facts)> found = [];
         var cursor = request.Cursor;
@@ -36,15 +36,9 @@ internal sealed class SnapshotLister(ISectionSnapshot snapshot)
         while (cursor != 0 && found.Count < request.FoundMax && bytes <= maxBytes);
 
         HasReachedEnd |= cursor == 0;
-        return new(cursor, found);
-    }
-
-    /// <summary>As <see cref="Scan"/>, for a command that shows the keys to its caller.</summary>
-    public ScanPage Show(ListingRequest request, long maxBytes)
-    {
-        var page = Scan(request, maxBytes);
-        if (page.Next != 0 && page.Sections.Count < request.FoundMax)
+        if (cursor != 0 && found.Count < request.FoundMax)
             throw new LimitException($"a command, script or transaction may list {maxBytes} bytes of keys, so use SCAN");
+        var page = new ScanPage(cursor, found);
         _shown.Add(page);
         return page;
     }

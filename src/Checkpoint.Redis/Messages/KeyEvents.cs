@@ -60,7 +60,7 @@ internal static class KeyEvents
         }
     }
 
-    /// <summary>For an update that names no events: an expiry, a write of a C or .NET program, or one in a cluster of 0.9.</summary>
+    /// <summary>For an update that names no events: an expiry, or a write of a C or .NET program.</summary>
     private static (SectionId Key, string Name) EventOf(SectionChange change) => (change.Id, change.Kind switch
     {
         SectionChangeKind.Expired => "expired",

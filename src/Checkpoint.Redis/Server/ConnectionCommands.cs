@@ -56,7 +56,7 @@ internal static class ConnectionCommands
         return Reply.Ok;
     }
 
-    /// <summary>Release 0.9 accepts any value, so one that CLIENT LIST cannot show is adjusted instead of refused.</summary>
+    /// <summary>Release 0.10 accepts any value, so one that CLIENT LIST cannot show is adjusted instead of refused.</summary>
     public static Reply SetInfo(Client client, byte[][] arguments)
     {
         var value = string.Concat(arguments[3].Quoted().Select(letter => letter is >= '!' and <= '~' ? letter : '_'));

@@ -93,16 +93,6 @@ internal static class ServerCommands
         if (arguments.Length != 4 || arguments[2].Keyword() != "notify-keyspace-events")
             throw ReplyException.Refusal("CONFIG SET knows only notify-keyspace-events: a host's settings are in its file");
         var flags = EventSetting.TryNormalize(arguments[3].Text()) ?? throw new ReplyException(KeyEvents.OnlyThese);
-
-        // Spring Session does not start unless "Egx" is accepted, so in a cluster of 0.9 only the operator hears of missing events.
-        if (client.Server.Host.Protocol < ProtocolFor.RedisTransactions)
-        {
-            if (!flags.All("xKE".Contains))
-                client.Statistics.OnError(
-                    arguments, new("ERR until 'checkpoint upgrade', the only keyspace events are set, del and expired", ErrorKind.Refusal));
-            return Reply.Ok;
-        }
-
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         client.Server.Subscribers.SetEventFlags(client.Account!.Name, flags);
         client.Server.Subscribers.Tell(told);

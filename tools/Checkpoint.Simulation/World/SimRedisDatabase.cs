@@ -32,8 +32,6 @@ internal sealed class SimRedisDatabase(SimWorld world, SimHost host, Incarnation
 
     public IncarnationId Incarnation => incarnation;
 
-    public int Protocol => host.Gate.Protocol;
-
     public long MaxBytes => 1 << 20;
 
     public long CollectionMaxBytes => ValueMaxBytes;

@@ -7,8 +7,8 @@ using static Checkpoint.Protocol.SessionProtocol;
 
 namespace Checkpoint.Tests.Growth;
 
-/// <summary>An owner at a scripted host of 0.9 whose cluster cannot raise limits yet.</summary>
-public sealed class OwnerBeforeUpgradeTests
+/// <summary>An owner at a scripted host whose cluster cannot raise limits at first.</summary>
+public sealed class OwnerRetryTests
 {
     private static readonly CreationAttributes Existing =
         new CheckpointAttributes { MaxSections = 2, Retention = TimeSpan.FromHours(1) }.ToCreationAttributes();
@@ -17,7 +17,7 @@ public sealed class OwnerBeforeUpgradeTests
     private readonly FakeTimeProvider _clock = new();
     private readonly List<string> _warnings = [];
     private readonly TaskCompletionSource<uint> _raised = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile bool _isUpgraded;
+    private volatile bool _hasRecovered;
 
     [Fact(DisplayName = "The owner raises the retention, warns with the host's refusal of the limits, and gets its handle")]
     public async Task Refused()
@@ -28,11 +28,11 @@ public sealed class OwnerBeforeUpgradeTests
         var opened = await client.OpenAsOwnerAsync("x", Wanted, _warnings.Add);
 
         Assert.Equal(2, opened.Attributes.MaxSections);
-        Assert.Matches("^Could not raise MaxSections from 2 to 9 for checkpoint 'x': .* uses protocol 8", Assert.Single(_warnings));
+        Assert.Matches("^Could not raise MaxSections from 2 to 9 for checkpoint 'x': the journal is away", Assert.Single(_warnings));
         Assert.Equal(AisTime.End, Assert.Single(host.Received.OfType<SetRetention>()).Duration);
     }
 
-    [Fact(DisplayName = "After the upgrade the owner raises the limits without a restart")]
+    [Fact(DisplayName = "After the outage the owner raises the limits without a restart")]
     public async Task Retry()
     {
         await using var host = StartHost();
@@ -40,7 +40,7 @@ public sealed class OwnerBeforeUpgradeTests
         await client.OpenAsOwnerAsync("x", Wanted, _warnings.Add);
         Assert.Single(_warnings);
 
-        _isUpgraded = true;
+        _hasRecovered = true;
         _clock.Advance(OwnerRaise.RetryInterval);
 
         Assert.Equal(9u, await _raised.Task.WaitAsync(HostUnderTest.Patience));
@@ -56,15 +56,14 @@ public sealed class OwnerBeforeUpgradeTests
 
     private Answer AnswerTo(Command command)
     {
-        if (command is RaiseLimits raise && _isUpgraded)
+        if (command is RaiseLimits raise && _hasRecovered)
             _raised.SetResult(raise.Limits.MaxSections);
         return command switch
         {
             Open { Attributes: not null } => new(0, AisStatus.Exist, "it has other attributes"),
-            Open open when open.Flags > (OpenFlags.Read | OpenFlags.Write) => new(0, AisStatus.BadFlags, "unknown open flags"),
             Open => new(0, AisStatus.Ok, Body: new Opened(1, Cli.Samples.Incarnation, Existing)),
             GetStatus => new(0, AisStatus.Ok, Body: new Status(new(Existing, 0, 0))),
-            RaiseLimits when !_isUpgraded => new(0, AisStatus.NotSupported, "the cluster uses protocol 8"),
+            RaiseLimits when !_hasRecovered => new(0, AisStatus.TryAgain, "the journal is away"),
             _ => new(0, AisStatus.Ok),
         };
     }
