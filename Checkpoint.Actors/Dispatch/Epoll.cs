@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Checkpoint.Protocol;
 using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Actors.Dispatch;
@@ -7,12 +9,8 @@ namespace Checkpoint.Actors.Dispatch;
 /// <summary>What <see cref="EventLoop"/> needs of the kernel.</summary>
 internal static class Epoll
 {
-    /// <summary>O_CLOEXEC, which EPOLL_CLOEXEC and EFD_CLOEXEC are too.</summary>
-    private const int CloseOnExec = 0x80000;
-
     private const int ControlAdd = 1;
     private const int ControlDelete = 2;
-    private const int Interrupted = 4;
     private const uint Readable = 1;
     private const uint Writable = 4;
     private const uint EdgeTriggered = 1u << 31;
@@ -26,10 +24,10 @@ internal static class Epoll
     public static int EventBytes => DataAt + sizeof(ulong);
 
     /// <returns>Invalid when no descriptor is left.</returns>
-    public static SafeFileHandle Create() => new(epoll_create1(CloseOnExec), ownsHandle: true);
+    public static SafeFileHandle Create() => new(epoll_create1(Libc.CloseOnExec), ownsHandle: true);
 
     /// <returns>What <see cref="Wake"/> makes readable; invalid when no descriptor is left.</returns>
-    public static SafeFileHandle CreateWakeUp() => new(eventfd(0, CloseOnExec), ownsHandle: true);
+    public static SafeFileHandle CreateWakeUp() => new(eventfd(0, Libc.CloseOnExec), ownsHandle: true);
 
     /// <param name="onlyChanges">It is reported once for each new input or room for output, instead of for as long as it has input.</param>
     public static bool TryAdd(SafeFileHandle events, SafeHandle descriptor, ulong id, bool onlyChanges = false)
@@ -53,7 +51,7 @@ internal static class Epoll
         var count = epoll_wait(events, ref MemoryMarshal.GetReference(happened), countMax, blocks ? Timeout.Infinite : 0);
         if (count >= 0)
             return count;
-        return Marshal.GetLastPInvokeError() == Interrupted
+        return Marshal.GetLastPInvokeError() == Errno.Interrupted
             ? 0
             : throw new InvalidOperationException($"epoll_wait: {Marshal.GetLastPInvokeErrorMessage()}");
     }
@@ -63,12 +61,16 @@ internal static class Epoll
     public static bool HasEnded(ReadOnlySpan<byte> happened, int index) => (MemoryMarshal.Read<uint>(happened[(index * EventBytes)..]) & Ended) != 0;
 
     /// <summary>Only after <see cref="Wake"/>, since it would block otherwise.</summary>
-    public static void TakeWake(SafeFileHandle wakeUp) => _ = read(wakeUp, out _, sizeof(ulong));
+    public static void TakeWake(SafeFileHandle wakeUp)
+    {
+        ulong count = 0;
+        _ = Libc.read(wakeUp, ref Unsafe.As<ulong, byte>(ref count), sizeof(ulong));
+    }
 
     public static void Wake(SafeFileHandle wakeUp)
     {
         ulong one = 1;
-        _ = write(wakeUp, ref one, sizeof(ulong));
+        _ = Libc.write(wakeUp, in Unsafe.As<ulong, byte>(ref one), sizeof(ulong));
     }
 
     [DllImport("libc", SetLastError = true)]
@@ -82,10 +84,4 @@ internal static class Epoll
 
     [DllImport("libc", SetLastError = true)]
     private static extern int epoll_wait(SafeFileHandle epoll, ref byte happened, int countMax, int timeout);
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern nint read(SafeFileHandle descriptor, out ulong value, nint bytes);
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern nint write(SafeFileHandle descriptor, ref ulong value, nint bytes);
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Dispatch;
 
@@ -20,7 +21,7 @@ public static class TimeSlice
     private const ulong NotInherited = 1;
 
     /// <summary>The numbers of sched_setattr, for which glibc has no function before 2.41; sched_getattr has the next one.</summary>
-    private static readonly long? SetCall = RuntimeInformation.ProcessArchitecture switch
+    private static readonly int? SetCall = RuntimeInformation.ProcessArchitecture switch
     {
         Architecture.X64 => 314,
         Architecture.Arm64 => 274,
@@ -34,22 +35,19 @@ public static class TimeSlice
     public static void Lengthen() => Ask(Long);
 
     /// <summary>Of the calling thread; null where the kernel does not say.</summary>
-    internal static Attributes? Read()
+    internal static unsafe Attributes? Read()
     {
         var attributes = default(Attributes);
-        return SetCall is { } call && syscall(call + 1, 0, ref attributes, Marshal.SizeOf<Attributes>(), 0) == 0 ? attributes : null;
+        return SetCall is { } call && Libc.syscall(call + 1, 0, (nint)(&attributes), sizeof(Attributes), 0) == 0 ? attributes : null;
     }
 
-    private static void Ask(ulong nanoseconds)
+    private static unsafe void Ask(ulong nanoseconds)
     {
         if (Read() is not { Policy: Normal, Nice: >= 0 } attributes)
             return;
         (attributes.Flags, attributes.Runtime) = (NotInherited, nanoseconds);
-        _ = syscall(SetCall!.Value, 0, ref attributes, 0, 0);
+        _ = Libc.syscall(SetCall!.Value, 0, (nint)(&attributes), 0, 0);
     }
-
-    [DllImport("libc")]
-    private static extern long syscall(long number, long thread, ref Attributes attributes, long third, long fourth);
 
     /// <summary>struct sched_attr, in its first size.</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Dispatch;
 
@@ -8,8 +9,6 @@ namespace Checkpoint.Actors.Dispatch;
 /// </summary>
 internal sealed class WakeSignal
 {
-    private const int Interrupted = 4;
-
     /// <summary>A sem_t has 32 bytes at the most, and must not move. It holds nothing of the kernel's, so the collector may just take it.</summary>
     private readonly long[] _semaphore = GC.AllocateArray<long>(4, pinned: true);
 
@@ -22,7 +21,7 @@ internal sealed class WakeSignal
         int result;
         do
             result = sem_wait(_semaphore);
-        while (result != 0 && Marshal.GetLastPInvokeError() == Interrupted);
+        while (result != 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted);
         Check(result);
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Memory;
 
@@ -13,7 +14,6 @@ public sealed class ContentMemory
     public const int LargeBytes = 16 * 1024;
 
     private const byte Poison = 0xDB;
-    private const int DontNeed = 4; // MADV_DONTNEED
 
     private long _bytes;
 
@@ -66,9 +66,6 @@ public sealed class ContentMemory
         nint page = Environment.SystemPageSize;
         var (from, to) = ((block + page - 1) & -page, (block + bytes) & -page);
         if (to > from)
-            _ = madvise(from, to - from, DontNeed);
+            _ = Libc.madvise(from, to - from, Libc.DontNeed);
     }
-
-    [DllImport("libc")]
-    private static extern int madvise(nint address, nint length, int advice);
 }

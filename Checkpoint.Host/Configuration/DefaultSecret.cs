@@ -1,5 +1,4 @@
-using System.Runtime.InteropServices;
-using System.Text;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Configuration;
 
@@ -9,8 +8,6 @@ namespace Checkpoint.Host.Configuration;
 /// </summary>
 internal static class DefaultSecret
 {
-    private const int MayWrite = 2;
-
     /// <param name="journalFile">Empty for PostgreSQL.</param>
     public static string PathOf(string journalFile, string dataDirectory)
     {
@@ -24,8 +21,5 @@ internal static class DefaultSecret
 
     /// <summary>In a directory such as /tmp another user could supply the file.</summary>
     private static bool CanHoldSecret(string directory) => !Directory.Exists(directory)
-        || (!File.GetUnixFileMode(directory).HasFlag(UnixFileMode.OtherWrite) && Access(Encoding.UTF8.GetBytes(directory + '\0'), MayWrite) == 0);
-
-    [DllImport("libc", EntryPoint = "access")]
-    private static extern int Access(byte[] path, int mode);
+        || (!File.GetUnixFileMode(directory).HasFlag(UnixFileMode.OtherWrite) && Libc.access(directory, Libc.MayWrite) == 0);
 }

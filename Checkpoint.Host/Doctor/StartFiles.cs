@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Checkpoint.Host.Configuration;
+using Checkpoint.Protocol;
 using Checkpoint.Transport.Secrets;
 
 namespace Checkpoint.Host.Doctor;
@@ -10,10 +10,6 @@ namespace Checkpoint.Host.Doctor;
 /// </summary>
 internal static class StartFiles
 {
-    private const int Readable = 4;
-    private const int Writable = 2;
-    private const int Searchable = 1;
-
     public static List<string> Faults(HostConfiguration configuration)
     {
         var options = configuration.Options;
@@ -49,7 +45,7 @@ internal static class StartFiles
     [
         ("data-directory", Folder(dataDirectory)),
         ("gateway.socket", Folder(Path.GetDirectoryName(socket)!)),
-        ("log.file", log.Length > 0 ? File(log, Writable) : null),
+        ("log.file", log.Length > 0 ? File(log, Libc.MayWrite) : null),
     ];
 
     private static List<string> Faults((string Key, string? Fault)[] found) =>
@@ -59,16 +55,14 @@ internal static class StartFiles
             .Select(one => $"checkpoint.{one.Key} cannot be used: {one.Fault}"),
     ];
 
-    private static string? File(string path, int rights = Readable | Writable) => Path.Exists(path) ? Denial(path, rights) : Folder(Path.GetDirectoryName(path)!);
+    private static string? File(string path, int rights = Libc.MayRead | Libc.MayWrite) =>
+        Path.Exists(path) ? Denial(path, rights) : Folder(Path.GetDirectoryName(path)!);
 
     /// <summary>A missing directory would be created, so this checks its nearest existing ancestor.</summary>
-    private static string? Folder(string path) => Path.Exists(path) ? Denial(path, Writable | Searchable) : Folder(Path.GetDirectoryName(path) ?? "/");
+    private static string? Folder(string path) =>
+        Path.Exists(path) ? Denial(path, Libc.MayWrite | Libc.MaySearch) : Folder(Path.GetDirectoryName(path) ?? "/");
 
-    private static string? Denial(string path, int rights) => access(Encoding.UTF8.GetBytes($"{path}\0"), rights) == 0
+    private static string? Denial(string path, int rights) => Libc.access(path, rights) == 0
         ? null
         : $"{path}: {Marshal.GetLastPInvokeErrorMessage()}, for the user {Environment.UserName}. Change its rights, or check as the user that runs the host";
-
-    [DllImport("libc", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int access(byte[] path, int mode);
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Gateway;
 
@@ -30,7 +31,8 @@ public readonly record struct PeerIdentity(int Pid, uint Uid, uint Gid)
     /// <summary>
     /// The same rule as the socket's mode 0660, checked again because a mode can be changed: root, the host's own user, or somebody in the host's group.
     /// </summary>
-    public bool MayConnect(Socket socket) => Uid == 0 || Uid == geteuid() || Gid == getegid() || IsInGroup(socket, getegid());
+    public bool MayConnect(Socket socket) =>
+        Uid == 0 || Uid == Libc.geteuid() || Gid == Libc.getegid() || IsInGroup(socket, Libc.getegid());
 
     public override string ToString() => Address is null ? $"uid {Uid} pid {Pid} on the local socket" : $"{Address} over TCP";
 
@@ -47,10 +49,4 @@ public readonly record struct PeerIdentity(int Pid, uint Uid, uint Gid)
             return false; // More groups than the kernel allows, or a kernel before 4.13: not known to be in ours.
         }
     }
-
-    [DllImport("libc")]
-    private static extern uint geteuid();
-
-    [DllImport("libc")]
-    private static extern uint getegid();
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Checkpoint.Actors.Dispatch;
+using Checkpoint.Protocol;
 using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Host.Gateway;
@@ -10,10 +11,8 @@ namespace Checkpoint.Host.Gateway;
 /// </summary>
 public static class ProcessWatch
 {
-    private const int NoSuchProcess = 3;
-
     /// <summary>pidfd_open has this number on every architecture; musl has no function for it. Close-on-exec by itself.</summary>
-    private const long PidfdOpen = 434;
+    private const int PidfdOpen = 434;
 
     /// <summary>
     /// Calls <paramref name="ended"/> once, on another thread, when the process has ended, unless the result is disposed of before. It must not wait.
@@ -21,10 +20,10 @@ public static class ProcessWatch
     /// <returns>Null where the kernel cannot tell: it knows no pidfd, the process is in another namespace, no descriptor is left.</returns>
     public static IDisposable? Watch(EventLoop events, int pid, Action ended)
     {
-        var process = new SafeFileHandle((nint)syscall(PidfdOpen, pid, 0), ownsHandle: true);
+        var process = new SafeFileHandle(Libc.syscall(PidfdOpen, pid, 0, 0, 0), ownsHandle: true);
         if (process.IsInvalid)
         {
-            if (Marshal.GetLastPInvokeError() == NoSuchProcess)
+            if (Marshal.GetLastPInvokeError() == Errno.NoSuchProcess)
                 ThreadPool.QueueUserWorkItem(_ => ended());
             return null;
         }
@@ -35,9 +34,6 @@ public static class ProcessWatch
         process.Dispose();
         return null;
     }
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern long syscall(long number, int pid, uint flags);
 
     private sealed class Watched(SafeFileHandle process, Action ended) : IDisposable
     {

@@ -35,13 +35,13 @@ public sealed class ShownMemory : IDisposable
     public static ShownMemory Create(int slots, TimeProvider clock)
     {
         slots = (slots + ShownLayout.Ways - 1) / ShownLayout.Ways * ShownLayout.Ways;
-        var file = Checked(memfd_create("checkpoint-shown", CloseOnExec | AllowSealing));
+        var file = Checked(Libc.memfd_create("checkpoint-shown", Libc.MemoryCloseOnExec | Libc.MemoryAllowSealing));
         try
         {
             using var mapped = MemoryMappedFile.CreateFromFile(
                 file, null, ShownLayout.BytesFor(slots), MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
             var memory = mapped.CreateViewAccessor().SafeMemoryMappedViewHandle;
-            Check(fcntl(file, AddSeals, SealSeals | SealShrinking | SealGrowing | SealFutureWriting));
+            Check(Libc.fcntl(file, Libc.AddSeals, Libc.SealSeals | Libc.SealShrinking | Libc.SealGrowing | Libc.SealFutureWriting));
             var shown = new ShownMemory(file, memory, slots, clock);
             shown.HoldMutex();
             return shown;
@@ -84,16 +84,16 @@ public sealed class ShownMemory : IDisposable
         {
             _memory.DangerousAddRef(ref isMapped);
             var mutex = _memory.DangerousGetHandle() + ShownLayout.MutexAt;
-            CheckPosix(pthread_mutexattr_init(attributes));
-            CheckPosix(pthread_mutexattr_setpshared(attributes, ProcessShared));
-            CheckPosix(pthread_mutexattr_setrobust(attributes, Robust));
-            CheckPosix(pthread_mutex_init(mutex, attributes));
-            CheckPosix(pthread_mutex_lock(mutex));
+            CheckPosix(Libc.pthread_mutexattr_init(attributes));
+            CheckPosix(Libc.pthread_mutexattr_setpshared(attributes, Libc.ProcessShared));
+            CheckPosix(Libc.pthread_mutexattr_setrobust(attributes, Libc.Robust));
+            CheckPosix(Libc.pthread_mutex_init(mutex, attributes));
+            CheckPosix(Libc.pthread_mutex_lock(mutex));
             _memory.Write(ShownLayout.AliveAt, _memory.Read<ulong>(ShownLayout.MutexAt));
             held.SetResult();
             _end.Wait();
             _memory.Write(ShownLayout.AliveAt, ulong.MaxValue);
-            CheckPosix(pthread_mutex_unlock(mutex));
+            CheckPosix(Libc.pthread_mutex_unlock(mutex));
         }
         catch (Exception e) when (!held.Task.IsCompleted)
         {
@@ -124,38 +124,4 @@ public sealed class ShownMemory : IDisposable
         if (error != 0)
             throw new Win32Exception(error);
     }
-
-    private const uint CloseOnExec = 1;
-    private const uint AllowSealing = 2;
-    private const int AddSeals = 1033;
-    private const int SealSeals = 1;
-    private const int SealShrinking = 2;
-    private const int SealGrowing = 4;
-    private const int SealFutureWriting = 16;
-    private const int ProcessShared = 1;
-    private const int Robust = 1;
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int memfd_create([MarshalAs(UnmanagedType.LPUTF8Str)] string name, uint flags);
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int fcntl(SafeFileHandle file, int command, int argument);
-
-    [DllImport("libc")]
-    private static extern int pthread_mutexattr_init(nint attributes);
-
-    [DllImport("libc")]
-    private static extern int pthread_mutexattr_setpshared(nint attributes, int shared);
-
-    [DllImport("libc")]
-    private static extern int pthread_mutexattr_setrobust(nint attributes, int robust);
-
-    [DllImport("libc")]
-    private static extern int pthread_mutex_init(nint mutex, nint attributes);
-
-    [DllImport("libc")]
-    private static extern int pthread_mutex_lock(nint mutex);
-
-    [DllImport("libc")]
-    private static extern int pthread_mutex_unlock(nint mutex);
 }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Logging;
 
@@ -9,30 +9,11 @@ namespace Checkpoint.Host.Logging;
 /// </summary>
 public static class JournalStream
 {
-    private const int DescriptorItself = 0x1000;
-    private const uint InodeOnly = 0x100;
-
     public static bool Is(int descriptor) =>
         Environment.GetEnvironmentVariable("JOURNAL_STREAM") is { } variable
-        && statx(descriptor, [0], DescriptorItself, InodeOnly, out var status) == 0
-        && variable == string.Create(CultureInfo.InvariantCulture, $"{Device(status.Major, status.Minor)}:{status.Inode}");
+        && FileStatus.Of(descriptor) is { } status
+        && variable == string.Create(CultureInfo.InvariantCulture, $"{Device(status.DeviceMajor, status.DeviceMinor)}:{status.Inode}");
 
     /// <summary>makedev(3), for the 12 and 20 bits that the kernel has.</summary>
     private static ulong Device(ulong major, ulong minor) => (minor >> 8 << 20) | (major << 8) | (minor & 0xFF);
-
-    [DllImport("libc")]
-    private static extern int statx(int descriptor, byte[] path, int flags, uint mask, out Status status);
-
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct Status
-    {
-        [FieldOffset(32)]
-        public ulong Inode;
-
-        [FieldOffset(136)]
-        public uint Major;
-
-        [FieldOffset(140)]
-        public uint Minor;
-    }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Checkpoint.Host.Configuration;
+using Checkpoint.Protocol;
 using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Host.Logging;
@@ -10,9 +11,6 @@ namespace Checkpoint.Host.Logging;
 /// </summary>
 public sealed class LogFile(string path, long sizeMaxBytes) : ILineTarget
 {
-    private const int SetFlags = 4;
-    private const int Append = 0x400;
-
     private FileStream? _file;
     private (ulong, ulong)? _identity;
     private volatile bool _isReopenWanted;
@@ -37,7 +35,7 @@ public sealed class LogFile(string path, long sizeMaxBytes) : ILineTarget
         _identity = FileKind.IdentityOf(path);
 
         // FileMode.Append would write at an offset of its own, which leaves a hole in a file that logrotate has truncated.
-        if (fcntl(_file.SafeFileHandle, SetFlags, Append) == 0)
+        if (Libc.fcntl(_file.SafeFileHandle, Libc.SetStatusFlags, Libc.Append) == 0)
             return;
         var error = Marshal.GetLastPInvokeErrorMessage();
         Dispose();
@@ -68,9 +66,6 @@ public sealed class LogFile(string path, long sizeMaxBytes) : ILineTarget
         _file?.Dispose();
         _file = null;
     }
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int fcntl(SafeFileHandle file, int command, int flags);
 
     private void WriteWhole(FileStream file, ReadOnlySpan<byte> lines)
     {

@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using Checkpoint.Host.Logging;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Lifecycle;
 
@@ -16,7 +16,7 @@ public static class ProcessEnd
     public static void Abort(string why)
     {
         Say(why);
-        abort();
+        Libc.abort();
     }
 
     /// <summary>One line on standard error, tried for a bounded time.</summary>
@@ -25,7 +25,4 @@ public static class ProcessEnd
         StandardLines.Complain(line.ReplaceLineEndings(" ; "));
         StandardLines.Error.Flush(StandardLines.Patience);
     }
-
-    [DllImport("libc")]
-    private static extern void abort();
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Text;
 using Checkpoint.Actors.ClusterMembers;
 using Checkpoint.Protocol;
 
@@ -18,8 +17,6 @@ public sealed class LastRun(string directory, string boot)
     internal const string OriginName = "relay-origin";
 
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
-    private const int WorkingDirectory = -100; // AT_FDCWD
-    private const uint InodeOnly = 0x100; // STATX_INO
 
     /// <summary>False if another program has removed the record.</summary>
     public bool Exists => File.Exists(RunFile) && File.Exists(OriginFile);
@@ -55,24 +52,7 @@ public sealed class LastRun(string directory, string boot)
     }
 
     /// <summary>A cloned machine has another boot id, a copy another inode, and a snapshot of the file system another device.</summary>
-    private string OriginOf(ulong run)
-    {
-        var result = statx(WorkingDirectory, Encoding.UTF8.GetBytes($"{directory}\0"), 0, InodeOnly, out var status);
-        return result == 0
-            ? $"{run} {boot} {status.Device} {status.Inode}"
-            : throw new IOException($"{directory}: {Marshal.GetLastPInvokeErrorMessage()}");
-    }
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int statx(int from, byte[] path, int flags, uint mask, out Status status);
-
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private readonly struct Status
-    {
-        [FieldOffset(32)]
-        public readonly ulong Inode;
-
-        [FieldOffset(136)]
-        public readonly ulong Device;
-    }
+    private string OriginOf(ulong run) => FileStatus.Of(directory) is { } status
+        ? $"{run} {boot} {status.Device} {status.Inode}"
+        : throw new IOException($"{directory}: {Marshal.GetLastPInvokeErrorMessage()}");
 }

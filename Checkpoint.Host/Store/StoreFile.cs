@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Checkpoint.Actors.Store;
+using Checkpoint.Protocol;
 using Microsoft.Data.Sqlite;
 using Microsoft.Win32.SafeHandles;
 using SQLitePCL;
@@ -28,7 +29,6 @@ public sealed class StoreFile : IDisposable
 
     /// <summary>The pages that one vacuum step releases. A commit may have to wait for one step.</summary>
     private const int VacuumPages = 256;
-    private const int NoSpace = 28;
 
     private const string Settings = "PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; PRAGMA secure_delete = OFF; PRAGMA journal_size_limit = 8388608";
     private const string Schema = "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS content (key INTEGER PRIMARY KEY, value BLOB NOT NULL)";
@@ -219,15 +219,12 @@ public sealed class StoreFile : IDisposable
         Step(_size!, resets: false);
         var (needed, length) = (raw.sqlite3_column_int64(_size, 0), RandomAccess.GetLength(file));
         raw.sqlite3_reset(_size);
-        var error = needed > length ? posix_fallocate(file, length, needed - length) : 0;
+        var error = needed > length ? Libc.posix_fallocate(file, length, needed - length) : 0;
         if (error == 0)
             return;
         RandomAccess.SetLength(file, length);
-        throw new IOException(error == NoSpace ? "database or disk is full" : Marshal.GetPInvokeErrorMessage(error));
+        throw new IOException(error == Errno.NoSpace ? "database or disk is full" : Marshal.GetPInvokeErrorMessage(error));
     }
-
-    [DllImport("libc")]
-    private static extern int posix_fallocate(SafeFileHandle file, long offset, long length);
 
     /// <summary>
     /// Rolls back and frees disk space after a failure. A checkpointed log is reused from its start, which needs no new space.

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text;
 using Checkpoint.Protocol;
 using Microsoft.Win32.SafeHandles;
@@ -12,9 +11,6 @@ namespace Checkpoint.Host.Store;
 /// </summary>
 internal sealed class StoreOrigin(string directory)
 {
-    private const int DescriptorItself = 0x1000;
-    private const uint BirthTimeOnly = 0x800;
-
     private readonly string _path = Path.Combine(directory, "origin");
 
     /// <summary>False if the file is missing, or the file system keeps no birth times.</summary>
@@ -41,23 +37,7 @@ internal sealed class StoreOrigin(string directory)
     });
 
     private static string BirthOf(SafeFileHandle file) =>
-        statx(file, [0], DescriptorItself, BirthTimeOnly, out var status) == 0 && (status.Mask & BirthTimeOnly) != 0
-            ? string.Create(CultureInfo.InvariantCulture, $"{status.BirthSeconds}.{status.BirthNanoseconds:000000000}")
+        FileStatus.Of((int)file.DangerousGetHandle())?.Birth is { } birth
+            ? string.Create(CultureInfo.InvariantCulture, $"{birth.Seconds}.{birth.Nanoseconds:000000000}")
             : "unknown";
-
-    [DllImport("libc")]
-    private static extern int statx(SafeFileHandle descriptor, byte[] path, int flags, uint mask, out Status status);
-
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private readonly struct Status
-    {
-        [FieldOffset(0)]
-        public readonly uint Mask;
-
-        [FieldOffset(80)]
-        public readonly long BirthSeconds;
-
-        [FieldOffset(88)]
-        public readonly uint BirthNanoseconds;
-    }
 }

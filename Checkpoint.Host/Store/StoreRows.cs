@@ -1,8 +1,6 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Checkpoint.Actors.Store;
 using Checkpoint.Protocol;
-using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Host.Store;
 
@@ -127,14 +125,9 @@ public sealed class StoreRows(string directory, StoreFile file) : IStoreRows, ID
     /// <summary>.NET refuses to open a directory.</summary>
     internal static void Sync(string path)
     {
-        using var handle = new SafeFileHandle(open(Encoding.UTF8.GetBytes($"{path}\0"), 0), ownsHandle: true);
-        if (handle.IsInvalid)
-            throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
+        using var handle = Libc.Open(path) ?? throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
         FileSync.Sync(handle, path);
     }
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int open(byte[] path, int flags);
 
     private void Guard(Action write)
     {

@@ -165,16 +165,19 @@ public sealed class ReplaceTests(ExportHost host) : IAsyncLifetime
         Assert.Matches($@"(?s)fsync\(\d+<[^>]*\.partial>.*rename.*fsync\(\d+<[^>]*{Path.GetFileName(Folder)}>", calls);
     }
 
-    [Fact(DisplayName = "A disk that fails at fsync is exit code 5, and the backup stays")]
-    public async Task Failed_fsync()
+    [Theory(DisplayName = "A disk that fails at fsync is exit code 5, and the backup stays")]
+    [InlineData("EIO", "Input/output error")]
+    [InlineData("EROFS", "Read-only file system")]
+    public async Task Failed_fsync(string errno, string reason)
     {
         await host.OkAsync("put", "safCkpt=calls", "carol", "--text", "three");
 
         var (exitCode, _, error) = await host.ShellAsync(
-            Folder, """strace -f --seccomp-bpf -e trace=fsync -e inject=fsync:error=EIO -o /dev/null "$@" export export.ckpt --replace""");
+            Folder,
+            $"""strace -f --seccomp-bpf -e trace=fsync -e inject=fsync:error={errno} -o /dev/null "$@" export export.ckpt --replace""");
 
         Assert.Equal(ExitCode.LocalFile, exitCode);
-        Assert.Contains("Input/output error", error, StringComparison.Ordinal);
+        Assert.Contains(reason, error, StringComparison.Ordinal);
         AssertUntouched();
     }
 

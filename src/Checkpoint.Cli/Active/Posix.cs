@@ -10,14 +10,13 @@ internal static class Posix
     /// <summary>A shell's exit code for a process that a signal ended is this plus the signal.</summary>
     public const int SignalBase = 128;
 
-    private const int NoSuchProcess = 3, Interrupted = 4;
     private const int NoHang = 1, Untraced = 2;
     private const int SetName = 15, SetChildSubreaper = 36;
     private const int OpenFiles = 7;
     private const int SignalSetWords = 16;
 
     /// <summary>CLOCK_BOOTTIME, which counts a suspend.</summary>
-    public static TimeSpan Uptime => clock_gettime(7, out var now) == 0 ? TimeSpan.FromSeconds(now.Seconds, 0, now.Nanoseconds / 1000) : throw Fault("clock_gettime");
+    public static TimeSpan Uptime => BootClock.Instance.GetElapsedTime(0);
 
     /// <summary>The soft limit.</summary>
     public static ulong OpenFilesLimit
@@ -74,7 +73,7 @@ internal static class Posix
         int child, raw;
         do
             child = waitpid(-1, out raw, waits ? Untraced : NoHang);
-        while (child < 0 && Marshal.GetLastPInvokeError() == Interrupted);
+        while (child < 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted);
         status = (raw & 0x7f) switch { 0x7f => null, 0 => (raw >> 8) & 0xff, var signal => -signal };
         return child;
     }
@@ -84,7 +83,8 @@ internal static class Posix
         _ = sigtimedwait(SignalSet(Bit(Child)), 0, new Time((nint)atMost.TotalSeconds, atMost.Milliseconds * 1_000_000));
 
     /// <returns>False when the process exists and may not be signalled.</returns>
-    public static bool TrySignal(int process, int signal) => kill(process, signal) == 0 || Marshal.GetLastPInvokeError() == NoSuchProcess;
+    public static bool TrySignal(int process, int signal) =>
+        Libc.kill(process, signal) == 0 || Marshal.GetLastPInvokeError() == Errno.NoSuchProcess;
 
     /// <summary>
     /// The runtime ignores SIGPIPE, and children would inherit that. A handler that does nothing has the same effect here, and exec resets
@@ -99,7 +99,7 @@ internal static class Posix
 
     public static (int One, int Other) SocketPair()
     {
-        const int Unix = 1, StreamCloseOnExec = 1 | 0x80000;
+        const int Unix = 1, StreamCloseOnExec = 1 | Libc.CloseOnExec;
         var pair = new int[2];
         Check(socketpair(Unix, StreamCloseOnExec, 0, pair), "socketpair");
         return (pair[0], pair[1]);
@@ -108,7 +108,11 @@ internal static class Posix
     /// <summary>Makes a listening socket refuse connections, in every process that has it.</summary>
     public static void StopListening(int descriptor) => Check(shutdown(descriptor, 0), "shutdown");
 
-    public static void SetInherited(int descriptor, bool isInherited) => Check(fcntl(descriptor, 2, isInherited ? 0 : 1), "fcntl");
+    public static void SetInherited(int descriptor, bool isInherited)
+    {
+        using var handle = Descriptor.Borrow(descriptor);
+        Check(Libc.fcntl(handle, Libc.SetDescriptorFlags, isInherited ? 0 : Libc.DescriptorCloseOnExec), "fcntl");
+    }
 
     private static ulong[] SignalSet(ulong mask) => [mask, .. new ulong[SignalSetWords - 1]];
 
@@ -152,9 +156,6 @@ internal static class Posix
     private static extern nint signal(int signal, nint handler);
 
     [DllImport("libc", SetLastError = true)]
-    private static extern int kill(int process, int signal);
-
-    [DllImport("libc", SetLastError = true)]
     private static extern int setsid();
 
     [DllImport("libc", SetLastError = true)]
@@ -170,16 +171,10 @@ internal static class Posix
     private static extern int shutdown(int descriptor, int how);
 
     [DllImport("libc", SetLastError = true)]
-    private static extern int fcntl(int descriptor, int command, int value);
-
-    [DllImport("libc", SetLastError = true)]
     private static extern int getrlimit(int resource, out Limits limits);
 
     [DllImport("libc", SetLastError = true)]
     private static extern int setrlimit(int resource, in Limits limits);
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int clock_gettime(int clock, out Time time);
 
     private readonly record struct Time(nint Seconds, nint Nanoseconds);
 

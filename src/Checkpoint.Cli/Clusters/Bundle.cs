@@ -72,7 +72,7 @@ internal sealed record Bundle(BundleManifest Manifest, IReadOnlyDictionary<strin
 
     private static Dictionary<string, string> FilesOf(string path)
     {
-        if (FileCalls.StatusOf(path) is not { Kind: FileKind.Regular })
+        if (FileCalls.StatusOf(path) is not { Kind: FileType.Regular })
             throw new CliFailure(ExitCode.LocalFile, $"there is no file {path}");
         using var file = File.OpenRead(path);
         if (file.Length > MaxBytes)

@@ -64,7 +64,7 @@ internal static class BackupGuard
             return null;
         var name = string.Create(CultureInfo.InvariantCulture, $"{oldPath}.before-{AisTime.ToUtc(loss.FoundAt):yyyyMMdd'T'HHmmss'Z'}");
         if (!File.Exists(name))
-            FileCalls.Link(oldPath, name);
+            File.CreateHardLink(name, oldPath);
         return name;
     }
 

@@ -34,11 +34,11 @@ internal sealed class ExportOutput : IDisposable
         }
 
         var kind = FileCalls.StatusOf(path)?.Kind; // By the path as given, so that the kernel's rules for following links apply.
-        if (kind is FileKind.Directory or FileKind.BlockDevice or FileKind.Socket)
+        if (kind is FileType.Directory or FileType.BlockDevice or FileType.Socket)
             throw new IOException("it is not a file, FIFO or character device");
-        if (kind is not (null or FileKind.Fifo) && !replaces)
+        if (kind is not (null or FileType.Fifo) && !replaces)
             throw new CliFailure(ExitCode.LocalFile, $"{path} exists", "name another file, or add --replace");
-        if (kind is null or FileKind.Regular)
+        if (kind is null or FileType.Regular)
         {
             _file = new AtomicFile(_target, AtomicFile.OwnerOnly, cancel);
             _packed = path.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) ? new GZipStream(_file.Stream, CompressionLevel.Fastest, leaveOpen: true) : null;
@@ -95,7 +95,8 @@ internal sealed class ExportOutput : IDisposable
         _opened?.Dispose();
     }
 
-    private static bool IsSameAsStandardOutput(int descriptor) => FileCalls.StatusOf(descriptor)?.IsSameFile(FileCalls.StatusOf(StandardOutput)) == true;
+    private static bool IsSameAsStandardOutput(int descriptor) =>
+        FileStatus.Of(descriptor)?.IsSameFile(FileStatus.Of(StandardOutput)) == true;
 
     private static Stream StreamOf(Terminal terminal, int descriptor) => descriptor switch
     {

@@ -24,10 +24,15 @@ internal sealed class DescriptorStream(int number) : UnseekableStream
     {
         try
         {
-            Descriptor.Write(number, buffer);
+            while (!buffer.IsEmpty)
+                buffer = buffer[Descriptor.WriteSome(number, buffer)..];
         }
         catch (IOException) when (MayLose)
         {
+        }
+        catch (IOException fault) when (fault.HResult == Errno.BrokenPipe)
+        {
+            throw new ReaderGoneException();
         }
     }
 }

@@ -51,7 +51,7 @@ public static class HostProgram
 
         // The new program would not hear of a signal that this one has already taken.
         cancel.ThrowIfCancellationRequested();
-        _ = execv(start[0], [.. start, "--config", file, .. settings.SelectMany(setting => new[] { "--set", setting }), null]);
+        _ = Libc.execv(start[0], [.. start, "--config", file, .. settings.SelectMany(setting => new[] { "--set", setting }), null]);
         return new(ExitCode.LocalFile, $"{start[^1]} cannot be started: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
@@ -64,7 +64,4 @@ public static class HostProgram
         return places.FirstOrDefault(DotNetProgram.Exists)
             ?? throw new CliFailure(ExitCode.LocalFile, $"no checkpointd is at {string.Join(" or ", places)}", "name it with --host-program; in a checkout ./run.sh builds it");
     }
-
-    [DllImport("libc", SetLastError = true, BestFitMapping = false, ThrowOnUnmappableChar = true)]
-    private static extern int execv([MarshalAs(UnmanagedType.LPUTF8Str)] string path, string?[] arguments);
 }

@@ -19,7 +19,7 @@ internal sealed record ImportInput(Stream File, IReadOnlyList<PlannedCheckpoint>
         if (descriptor == StandardInput)
             return Checked(terminal.Input, TemporaryFile());
         var file = FileCalls.Open(path, FileAccess.Read);
-        if (descriptor is null && FileCalls.StatusOf(FileCalls.DescriptorOf(file))?.Kind == FileKind.Regular)
+        if (descriptor is null && FileStatus.Of(FileCalls.DescriptorOf(file))?.Kind == FileType.Regular)
             return Checked(file, copy: null);
         using (file)
             return Checked(file, TemporaryFile());

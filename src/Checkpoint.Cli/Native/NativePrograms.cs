@@ -12,7 +12,6 @@ namespace Checkpoint.Cli.Native;
 public sealed class NativePrograms
 {
     private const string CompilerVariable = "CC";
-    private const int SignalTerminate = 15;
 
     private readonly Terminal _terminal;
     private readonly string _directory;
@@ -124,7 +123,7 @@ public sealed class NativePrograms
 
     private static async Task EndAsync(Process process, TimeSpan patience)
     {
-        if (patience > TimeSpan.Zero && kill(process.Id, SignalTerminate) == 0)
+        if (patience > TimeSpan.Zero && process.Signal(PosixSignal.SIGTERM))
         {
             using var over = new CancellationTokenSource(patience, TimeProvider.System);
             await process.WaitForExitAsync(over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -133,9 +132,6 @@ public sealed class NativePrograms
         process.Kill(entireProcessTree: true);
         await process.WaitForExitAsync(CancellationToken.None);
     }
-
-    [DllImport("libc")]
-    private static extern int kill(int process, int signal);
 
     private static bool IsOnPath(string program, string path) =>
         program.Contains('/') ? File.Exists(program) : path.Split(':').Any(directory => File.Exists(Path.Combine(directory, program)));

@@ -49,14 +49,13 @@ public static class DescriptorMessage
     /// <exception cref="SocketException">The connection failed.</exception>
     public static int Receive(Socket socket, Span<byte> bytes, out SafeFileHandle? file)
     {
-        const int interrupted = 4;
         var message = Begin(bytes.Length);
         try
         {
             nint received;
             do
                 received = recvmsg(socket.SafeHandle, message, CloseOnExec);
-            while (received < 0 && Marshal.GetLastPInvokeError() == interrupted);
+            while (received < 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted);
             if (received < 0)
                 throw new SocketException(Marshal.GetLastPInvokeError());
             var hasFile = Marshal.ReadInt64(message, 40) >= ControlBytes - sizeof(int)

@@ -3,22 +3,21 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Checkpoint.Protocol;
 
-/// <summary>Calls fsync. The methods of .NET that do so drop its errors, so the build bans them.</summary>
+/// <summary>
+/// Calls fsync. The methods of .NET that do so drop EROFS, so the build bans them. That is how ext4 reports that it has become read-only
+/// after a disk error, and will never write the data.
+/// </summary>
 public static class FileSync
 {
-    private const int Interrupted = 4; // EINTR
-    private const int Invalid = 22; // EINVAL
-    private const int NotSupported = 95; // EOPNOTSUPP
-
     /// <summary>Waits until what was written is on the disk. Pipes, terminals and some file systems have nothing to wait for.</summary>
     /// <exception cref="IOException">It has failed. The message is the system's reason.</exception>
     public static void Sync(int descriptor)
     {
         int error;
         do
-            error = fsync(descriptor) == 0 ? 0 : Marshal.GetLastPInvokeError();
-        while (error == Interrupted);
-        if (error is not (0 or Invalid or NotSupported))
+            error = Libc.fsync(descriptor) == 0 ? 0 : Marshal.GetLastPInvokeError();
+        while (error == Errno.Interrupted);
+        if (error is not (0 or Errno.Invalid or Errno.NotSupported))
             throw new IOException(Marshal.GetPInvokeErrorMessage(error));
     }
 
@@ -35,7 +34,4 @@ public static class FileSync
             throw new IOException($"{path} cannot be synced: {failed.Message}");
         }
     }
-
-    [DllImport("libc", SetLastError = true)]
-    private static extern int fsync(int descriptor);
 }

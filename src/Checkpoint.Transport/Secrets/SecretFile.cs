@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using Checkpoint.Transport.Tls;
@@ -13,7 +12,7 @@ internal static class SecretFile
 {
     private const int FileBytesMax = 1024;
 
-    /// <summary>EEXIST.</summary>
+    /// <summary>EEXIST, which .NET gives as the HResult.</summary>
     private const int AlreadyThere = 17;
 
     /// <summary>Owner reads and writes, group reads.</summary>
@@ -47,10 +46,6 @@ internal static class SecretFile
         }
     }
 
-    [DllImport("libc", EntryPoint = "link", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Link([MarshalAs(UnmanagedType.LPUTF8Str)] string from, [MarshalAs(UnmanagedType.LPUTF8Str)] string to);
-
     [UnsupportedOSPlatform("windows")]
     private static SharedSecret Make(string path)
     {
@@ -71,10 +66,12 @@ internal static class SecretFile
                 file.Write(System.Text.Encoding.ASCII.GetBytes(Convert.ToHexStringLower(key) + "\n"));
             // The mask of the process may have taken the group's right away.
             File.SetUnixFileMode(making, OwnMode);
-            if (Link(making, path) == 0)
-                return new SharedSecret(key);
-            var error = Marshal.GetLastPInvokeError();
-            return error == AlreadyThere ? Read(path) : throw new IOException($"{path} cannot be made: {Marshal.GetPInvokeErrorMessage(error)}");
+            File.CreateHardLink(path, making);
+            return new SharedSecret(key);
+        }
+        catch (IOException e) when (e.HResult == AlreadyThere && File.Exists(path))
+        {
+            return Read(path);
         }
         finally
         {
