@@ -130,8 +130,8 @@ public sealed class AccountsSpecs
                 WorkingDirectory = Path.GetDirectoryName(program),
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                KillOnParentExit = true,
             })!;
-            StartedProcesses.Add(_process);
             _lines = new ProcessLines(_process);
             _process.BeginOutputReadLine();
             _process.BeginErrorReadLine();
@@ -159,7 +159,7 @@ public sealed class AccountsSpecs
 
         public void Dispose()
         {
-            StartedProcesses.End(_process);
+            _process.Kill();
             _process.Dispose();
             _http.Dispose();
         }

@@ -48,7 +48,7 @@ public sealed class CliProcess : IAsyncDisposable
     {
         string[] call = [.. CopyTo(directory), .. arguments];
         return OtherUser.IsRoot
-            ? Start("setpriv", [$"--reuid={OtherUser.Id}", $"--regid={OtherUser.Id}", "--clear-groups", "--", .. call])
+            ? Start("setpriv", [$"--reuid={OtherUser.Id}", $"--regid={OtherUser.Id}", "--clear-groups", "--pdeathsig=keep", "--", .. call])
             : Start(call[0], call[1..]);
     }
 
@@ -67,7 +67,7 @@ public sealed class CliProcess : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        StartedProcesses.End(_process);
+        _process.Kill();
         await _process.WaitForExitAsync();
         _process.Dispose();
     }
@@ -86,9 +86,9 @@ public sealed class CliProcess : IAsyncDisposable
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            KillOnParentExit = true,
             RedirectStandardInput = true,
         })!;
-        StartedProcesses.Add(process);
         process.StandardInput.Close();
         return new CliProcess(process);
     }

@@ -1,5 +1,6 @@
 using Checkpoint.Cli;
 using Checkpoint.Protocol;
+using Checkpoint.Tests.Packaging;
 using Checkpoint.Tests.Processes;
 
 namespace Checkpoint.Tests.Cli;
@@ -27,6 +28,21 @@ public sealed class CliProcessTests
 
         var (exitCode, _, error) = await watch.EndAsync();
         Assert.Equal((ExitCode.Ok, "watching words; Ctrl-C ends it\n"), (exitCode, error));
+    }
+
+    [Fact(DisplayName = "The hosts of the mirror's demonstration end when it is killed")]
+    public async Task Demonstration_killed()
+    {
+        using var folder = new ScriptFolder();
+        folder.AddProgram("host", "#!/bin/sh\necho started >&3\nexec sleep 120");
+        await using var demo = CliProcess.StartIn(
+            $"TMPDIR='{folder.PathOf("")}' exec \"$@\" 3>&1 >/dev/null", "demo", "--mirror", "--host-program", folder.PathOf("host"));
+        Assert.Equal("started", await demo.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience));
+
+        Signals.Send(demo.Pid, Signal.Kill);
+
+        // Each host has the output open, so it ends only when they all have.
+        Assert.Equal(128 + (int)Signal.Kill, (await demo.EndAsync()).ExitCode);
     }
 
     [Fact(DisplayName = "Output that is no terminal has no colours, and a user's mistake no stack trace")]

@@ -69,8 +69,13 @@ public sealed class MembershipSpecs
 
     private sealed class Sample(string program, string socket) : IDisposable
     {
-        private readonly Process _process = Process.Start(
-            new ProcessStartInfo(program) { RedirectStandardOutput = true, RedirectStandardError = true, Environment = { ["CHECKPOINT_SOCKET"] = socket } })!;
+        private readonly Process _process = Process.Start(new ProcessStartInfo(program)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            KillOnParentExit = true,
+            Environment = { ["CHECKPOINT_SOCKET"] = socket },
+        })!;
 
         /// <summary>The rest of the next line that begins so.</summary>
         public async Task<string> AfterAsync(string start)

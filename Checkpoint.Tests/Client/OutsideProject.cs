@@ -110,25 +110,19 @@ public sealed class OutsideProject : IDisposable
     /// <returns>What it printed.</returns>
     private async Task<string> SucceedAsync(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments)
+        var start = new ProcessStartInfo(program, arguments)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            KillOnParentExit = true,
             Environment = { ["CHECKPOINT_SOCKET"] = Socket },
             WorkingDirectory = _directory.FullName,
-        })!;
-        StartedProcesses.Add(process);
-        try
-        {
-            using var late = new CancellationTokenSource(Patience);
-            var (output, error) = (process.StandardOutput.ReadToEndAsync(late.Token), process.StandardError.ReadToEndAsync(late.Token));
-            await process.WaitForExitAsync(late.Token);
-            Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}: {await output}{await error}");
-            return await output;
-        }
-        finally
-        {
-            StartedProcesses.End(process);
-        }
+        };
+        using var late = new CancellationTokenSource(Patience);
+        var run = await Process.RunAndCaptureTextAsync(start, late.Token);
+        Assert.True(
+            run.ExitStatus.ExitCode == 0,
+            $"{program} {string.Join(' ', arguments)} ended with {run.ExitStatus.ExitCode}: {run.StandardOutput}{run.StandardError}");
+        return run.StandardOutput;
     }
 }

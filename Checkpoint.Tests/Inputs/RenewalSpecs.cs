@@ -112,8 +112,7 @@ public sealed class RenewalSpecs : IDisposable
         var folder = Directory.CreateDirectory(_files.PathOf(issued.Certificate.Thumbprint)).Name;
         _files.Write($"{folder}/own.pem", issued.Pem);
         _files.Write($"{folder}/own.key", issued.KeyPem);
-        using var swap = System.Diagnostics.Process.Start("ln", ["-sfn", folder, _files.PathOf("current")]);
-        swap.WaitForExit();
+        System.Diagnostics.Process.Run("ln", ["-sfn", folder, _files.PathOf("current")]);
         return new DateTimeOffset(issued.Certificate.NotAfter);
     }
 }

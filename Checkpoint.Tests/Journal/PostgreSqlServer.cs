@@ -35,9 +35,9 @@ public sealed class PostgreSqlServer : IAsyncLifetime
 
     public async Task StartAsync()
     {
-        _server = Start([.. AsUser(), Program("postgres"), "-D", Data, "-k", _directory, "-c", "listen_addresses=", "-c", "fsync=off"]);
+        string[] options = ["-D", Data, "-k", _directory, "-c", "listen_addresses=", "-c", "fsync=off"];
+        _server = Process.Start(StartInfo([.. AsUser(), Program("postgres"), .. options]))!;
         var lines = new ProcessLines(_server);
-        StartedProcesses.Add(_server);
         _server.BeginOutputReadLine();
         _server.BeginErrorReadLine();
         await lines.FirstAsync(line => line.Contains("is ready to accept", StringComparison.Ordinal)).WaitAsync(TimeSpan.FromSeconds(60));
@@ -46,7 +46,6 @@ public sealed class PostgreSqlServer : IAsyncLifetime
     /// <param name="mode">As pg_ctl has them; <c>immediate</c> is a crash.</param>
     public async Task StopAsync(string mode = "fast")
     {
-        // runuser stays in front of the server and passes the signal on; INT is PostgreSQL's fast shutdown.
         await RunAsync([.. AsUser(), Program("pg_ctl"), "-D", Data, "-m", mode, "-w", "stop"]);
         await _server!.WaitForExitAsync();
     }
@@ -75,7 +74,9 @@ public sealed class PostgreSqlServer : IAsyncLifetime
 
     private string Data => Path.Combine(_directory, "data");
 
-    private static string[] AsUser() => Environment.IsPrivilegedProcess ? ["runuser", "-u", "postgres", "--"] : [];
+    /// <summary>A change of user would clear the signal that ends the server with the tests.</summary>
+    private static string[] AsUser() =>
+        Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "--pdeathsig=keep"] : [];
 
     private static string Program(string name) =>
         Directory.Exists("/usr/lib/postgresql")
@@ -83,19 +84,19 @@ public sealed class PostgreSqlServer : IAsyncLifetime
                 ? path
                 : throw new FileNotFoundException($"PostgreSQL's {name} is missing: apt-get install postgresql, or run ./test.sh --long, which does");
 
-    private static Process Start(params string[] command) => Process.Start(new ProcessStartInfo(command[0], command[1..])
+    private static ProcessStartInfo StartInfo(params string[] command) => new(command[0], command[1..])
     {
         RedirectStandardOutput = true,
         RedirectStandardError = true,
+        KillOnParentExit = true,
         WorkingDirectory = "/",
-    })!;
+    };
 
     private static async Task RunAsync(params string[] command)
     {
-        using var process = Start(command);
-        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException($"{string.Join(' ', command)} ended with {process.ExitCode}: {await errors}{await output}");
+        var run = await Process.RunAndCaptureTextAsync(StartInfo(command));
+        if (run.ExitStatus.ExitCode != 0)
+            throw new InvalidOperationException(
+                $"{string.Join(' ', command)} ended with {run.ExitStatus.ExitCode}: {run.StandardError}{run.StandardOutput}");
     }
 }

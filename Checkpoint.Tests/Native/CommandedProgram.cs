@@ -11,9 +11,9 @@ internal sealed class CommandedProgram : IDisposable
     private CommandedProgram(string socket)
     {
         var start = new ProcessStartInfo(NativeBuild.PathOf("commands")) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        start.KillOnParentExit = true;
         start.Environment["CHECKPOINT_SOCKET"] = socket;
         _process = Process.Start(start)!;
-        StartedProcesses.Add(_process);
     }
 
     /// <summary>Starts it, and opens its checkpoint.</summary>
@@ -40,7 +40,7 @@ internal sealed class CommandedProgram : IDisposable
 
     public void Dispose()
     {
-        StartedProcesses.End(_process);
+        _process.Kill();
         _process.Dispose();
     }
 }

@@ -28,7 +28,9 @@ public sealed class InstalledKitSpecs : IDisposable
         var vendor = Path.Combine(_directory.FullName, "libSaCkpt.so.1");
         var stub = Repository.PathOf("Checkpoint.Native/kit/selftest/not_supported.c");
         Assert.Equal("", (await NativeRun.OfAsync("gcc", ["-shared", "-fPIC", "-DAGREE", stub, "-o", vendor], "", Patience)).Error);
-        string[] user = OtherUser.IsRoot ? ["setpriv", $"--reuid={OtherUser.Id}", $"--regid={OtherUser.Id}", "--clear-groups"] : [];
+        string[] user = OtherUser.IsRoot
+            ? ["setpriv", $"--reuid={OtherUser.Id}", $"--regid={OtherUser.Id}", "--clear-groups", "--pdeathsig=keep"]
+            : [];
 
         var list = await RunAsync(0, user, "--list");
         Assert.Contains($"compiling the conformance kit in {home.FullName}/.cache/checkpoint/", list.Error, StringComparison.Ordinal);

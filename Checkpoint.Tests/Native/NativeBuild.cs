@@ -33,18 +33,11 @@ internal static class NativeBuild
     {
         RequireCompiler();
         var native = Repository.PathOf("Checkpoint.Native");
-        var run = Run(new ProcessStartInfo("bash", [Path.Combine(native, "build.sh"), .. variant]));
-        Assert.True(run.ExitCode == 0, $"Checkpoint.Native/build.sh {string.Join(' ', variant)} ended with {run.ExitCode}:\n{run.Error}\n{run.Out}");
+        var run = Process.RunAndCaptureText("bash", [Path.Combine(native, "build.sh"), .. variant]);
+        Assert.True(
+            run.ExitStatus.ExitCode == 0,
+            $"Checkpoint.Native/build.sh {string.Join(' ', variant)} ended with {run.ExitStatus.ExitCode}:\n"
+            + $"{run.StandardError}\n{run.StandardOutput}");
         return Path.Combine(native, into);
-    }
-
-    private static (int ExitCode, string Out, string Error) Run(ProcessStartInfo start)
-    {
-        start.RedirectStandardOutput = start.RedirectStandardError = true;
-        using var process = Process.Start(start)!;
-        var error = process.StandardError.ReadToEndAsync();
-        var output = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return (process.ExitCode, output, error.Result);
     }
 }

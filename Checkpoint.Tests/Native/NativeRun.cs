@@ -11,13 +11,12 @@ internal sealed record NativeRun(int ExitCode, string Out, string Error)
         if (!program.Contains('/', StringComparison.Ordinal))
             Needs.Require(program);
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        start.KillOnParentExit = true;
         start.Environment["CHECKPOINT_SOCKET"] = socket;
         foreach (var (name, value) in environment)
             start.Environment[name] = value;
-        using var process = new Process { StartInfo = start };
-        process.Start();
-        StartedProcesses.Add(process);
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+        using var process = Process.Start(start)!;
+        var printed = process.ReadAllTextAsync();
         using var late = new CancellationTokenSource(patience);
         try
         {
@@ -26,13 +25,10 @@ internal sealed record NativeRun(int ExitCode, string Out, string Error)
         catch (OperationCanceledException e)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{program} has not ended within {patience}: {await output} {await error}", e);
-        }
-        finally
-        {
-            StartedProcesses.End(process);
+            throw new TimeoutException($"{program} has not ended within {patience}: {await printed}", e);
         }
 
-        return new NativeRun(process.ExitCode, await output, await error);
+        var (output, error) = await printed;
+        return new NativeRun(process.ExitCode, output, error);
     }
 }

@@ -62,16 +62,16 @@ public sealed class VendorBenchSpecs
         public Waiting(string program, string command, string socket)
         {
             var start = new ProcessStartInfo(program, [command, "test"]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+            start.KillOnParentExit = true;
             start.Environment["CHECKPOINT_SOCKET"] = socket;
             Process = Process.Start(start)!;
-            StartedProcesses.Add(Process);
         }
 
         public Process Process { get; }
 
         public void Dispose()
         {
-            StartedProcesses.End(Process);
+            Process.Kill();
             Process.Dispose();
         }
     }

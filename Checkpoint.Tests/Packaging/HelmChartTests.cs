@@ -24,13 +24,9 @@ public sealed class HelmChartTests
     [Trait("Category", "Long")]
     public async Task Manifest()
     {
-        var start = new ProcessStartInfo(Repository.PathOf("packaging/helm/render.sh"), ["--check"]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var run = await Process.RunAndCaptureTextAsync(Repository.PathOf("packaging/helm/render.sh"), ["--check"]);
 
-        using var script = Process.Start(start)!;
-        var output = await Task.WhenAll(script.StandardOutput.ReadToEndAsync(), script.StandardError.ReadToEndAsync());
-        await script.WaitForExitAsync();
-
-        Assert.True(script.ExitCode == 0, string.Concat(output));
+        Assert.True(run.ExitStatus.ExitCode == 0, run.StandardOutput + run.StandardError);
     }
 
     [NeedsFact(Helm, DisplayName = "The image has the chart's version, and an installation waits for every host")]

@@ -49,11 +49,9 @@ public sealed class KubernetesRestartTests : IDisposable
             Environment = { ["PATH"] = $"{_directory}:/usr/bin:/bin" },
         };
 
-        using var script = Process.Start(start)!;
-        var (said, complained) = (await script.StandardOutput.ReadToEndAsync(), await script.StandardError.ReadToEndAsync());
-        await script.WaitForExitAsync();
+        var run = await Process.RunAndCaptureTextAsync(start);
 
         var replaced = string.Concat(order.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(number => $"checkpoint-{number} is replaced and ready\n"));
-        Assert.Equal((exitCode, replaced, error), (script.ExitCode, said, complained));
+        Assert.Equal((exitCode, replaced, error), (run.ExitStatus.ExitCode, run.StandardOutput, run.StandardError));
     }
 }

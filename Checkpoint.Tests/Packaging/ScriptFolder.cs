@@ -35,9 +35,7 @@ internal sealed class ScriptFolder : IDisposable
         };
         foreach (var (name, value) in Variables)
             start.Environment[name] = value;
-        using var process = Process.Start(start)!;
-        var printed = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        return (process.ExitCode, printed[1]);
+        var run = await Process.RunAndCaptureTextAsync(start);
+        return (run.ExitStatus.ExitCode, run.StandardError);
     }
 }

@@ -69,8 +69,8 @@ public sealed class LogFormatSpecs
     {
         var path = Path.Combine(cluster.Directory, name);
         await File.WriteAllTextAsync(path, "");
-        using var stat = Process.Start(new ProcessStartInfo("stat", ["--printf=%d:%i", path]) { RedirectStandardOutput = true })!;
-        cluster.Variables["JOURNAL_STREAM"] = await stat.StandardOutput.ReadToEndAsync();
+        var stat = await Process.RunAndCaptureTextAsync("stat", ["--printf=%d:%i", path]);
+        cluster.Variables["JOURNAL_STREAM"] = stat.StandardOutput;
         return path;
     }
 }

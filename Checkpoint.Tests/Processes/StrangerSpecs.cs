@@ -88,14 +88,11 @@ public sealed class StrangerSpecs
     [NeedsFact(NeedsFactAttribute.Root, "setpriv", DisplayName = "A user outside the group cannot read the secret")]
     public async Task Another_user()
     {
-        using var cat = Process.Start(new ProcessStartInfo("setpriv", ["--reuid", OtherUser.Id, "--clear-groups", "--regid", OtherUser.Id, "cat", TestSecret.File])
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-        })!;
+        var cat = await Process.RunAndCaptureTextAsync(
+            "setpriv", ["--reuid", OtherUser.Id, "--clear-groups", "--regid", OtherUser.Id, "cat", TestSecret.File]);
 
-        Assert.Equal("", await cat.StandardOutput.ReadToEndAsync());
-        Assert.Contains("Permission denied", await cat.StandardError.ReadToEndAsync(), StringComparison.Ordinal);
+        Assert.Equal("", cat.StandardOutput);
+        Assert.Contains("Permission denied", cat.StandardError, StringComparison.Ordinal);
     }
 
     private static void Stop(ActorSystem system, HostUnderTest host, string path)

@@ -40,7 +40,7 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
 
     public async Task DisposeAsync()
     {
-        _processes.ForEach(StartedProcesses.End);
+        _processes.ForEach(process => process.Kill());
         await Task.WhenAll(_processes.Select(process => process.WaitForExitAsync()));
         await _cluster.DisposeAsync();
     }
@@ -138,7 +138,7 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
         ]);
 
         // The oldest host is the master, so the first one starts before the others.
-        _cluster.Launcher = [.. _inside, "setpriv", $"--regid={FirstHostsGroup}", "--clear-groups"];
+        _cluster.Launcher = [.. _inside, "setpriv", $"--regid={FirstHostsGroup}", "--clear-groups", "--pdeathsig=keep"];
         var first = await StartHostAsync(0);
         _cluster.Launcher = _inside;
         await Task.WhenAll(StartHostAsync(1), StartHostAsync(2));
@@ -181,12 +181,12 @@ public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsync
                 WorkingDirectory = Folder,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                KillOnParentExit = true,
                 Environment = { ["REDIS_PASSWORD"] = RedisCluster.Password },
             },
         };
         var lines = new ProcessLines(process);
         process.Start();
-        StartedProcesses.Add(process);
         _processes.Add(process);
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();

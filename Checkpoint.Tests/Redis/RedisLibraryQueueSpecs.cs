@@ -100,8 +100,8 @@ public sealed class RedisLibraryQueueSpecs : IAsyncLifetime
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            KillOnParentExit = true,
         })!;
-        StartedProcesses.Add(process);
         var program = new QueueProgram(string.Join(' ', command), process);
         _programs.Add(program);
         return program;
@@ -154,6 +154,6 @@ public sealed class RedisLibraryQueueSpecs : IAsyncLifetime
             Assert.True(process.ExitCode == 0, $"{name} has ended with {process.ExitCode}: {await _errors}");
         }
 
-        public void End() => StartedProcesses.End(process);
+        public void End() => process.Kill();
     }
 }

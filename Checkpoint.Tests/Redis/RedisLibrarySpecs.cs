@@ -31,7 +31,7 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        _programs.ForEach(StartedProcesses.End);
+        _programs.ForEach(process => process.Kill());
         await _cluster.DisposeAsync();
     }
 
@@ -140,8 +140,8 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            KillOnParentExit = true,
         })!;
-        StartedProcesses.Add(program);
         _programs.Add(program);
         await ExpectAsync(program, "ready");
         return program;

@@ -70,8 +70,8 @@ public sealed class RedisOperatorSpecs
             ["-redis.addr", $"redis://127.0.0.1:{cluster.Ports[0]}", "-redis.password", RedisCluster.Password, "-web.listen-address", $"127.0.0.1:{ports[1]}"])
         {
             RedirectStandardError = true,
+            KillOnParentExit = true,
         })!;
-        StartedProcesses.Add(exporter);
         try
         {
             await Eventually.TrueAsync("the exporter", async () =>
@@ -83,7 +83,7 @@ public sealed class RedisOperatorSpecs
         }
         finally
         {
-            StartedProcesses.End(exporter);
+            exporter.Kill();
         }
 
         Assert.All(

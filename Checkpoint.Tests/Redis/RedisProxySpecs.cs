@@ -26,8 +26,8 @@ public sealed class RedisProxySpecs : ConnectedRedisTests
                 - 127.0.0.1:{Cluster.Ports[0]}:1
             """);
         string[] options = ["--conf-file", file, "--mbuf-size", "131072", "--stats-addr", "127.0.0.1", "--stats-port", $"{ports[1]}"];
-        using var proxy = Process.Start(new ProcessStartInfo("nutcracker", options) { RedirectStandardError = true })!;
-        StartedProcesses.Add(proxy);
+        var start = new ProcessStartInfo("nutcracker", options) { RedirectStandardError = true, KillOnParentExit = true };
+        using var proxy = Process.Start(start)!;
         try
         {
             await Eventually.TrueAsync("nutcracker listens", () => Task.FromResult(
@@ -39,7 +39,7 @@ public sealed class RedisProxySpecs : ConnectedRedisTests
         }
         finally
         {
-            StartedProcesses.End(proxy);
+            proxy.Kill();
         }
     }
 }

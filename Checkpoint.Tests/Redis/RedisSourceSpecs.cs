@@ -135,8 +135,8 @@ public sealed class RedisSourceSpecs(SharedRedisHost shared) : IClassFixture<Sha
         var advice = (await CliRun.OfAsync("migrate", Path.Combine(directory, "monday.rdb"), "--check")).Error;
 
         var command = advice[advice.IndexOf("redis-server", StringComparison.Ordinal)..].Replace("--port 6390", $"--port {port}");
-        using var server = Process.Start(new ProcessStartInfo("sh", ["-c", $"exec {command}"]) { RedirectStandardOutput = true })!;
-        StartedProcesses.Add(server);
+        var start = new ProcessStartInfo("sh", ["-c", $"exec {command}"]) { RedirectStandardOutput = true, KillOnParentExit = true };
+        using var server = Process.Start(start)!;
         try
         {
             CliRun check = null!;
@@ -149,7 +149,7 @@ public sealed class RedisSourceSpecs(SharedRedisHost shared) : IClassFixture<Sha
         }
         finally
         {
-            StartedProcesses.End(server);
+            server.Kill();
         }
     }
 

@@ -21,12 +21,12 @@ internal sealed class NativeActiveWriter : IDisposable
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                KillOnParentExit = true,
                 Environment = { ["CHECKPOINT_SOCKET"] = socket },
             },
         };
         _lines = new ProcessLines(_process);
         _process.Start();
-        StartedProcesses.Add(_process);
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
@@ -57,7 +57,7 @@ internal sealed class NativeActiveWriter : IDisposable
 
     public void Dispose()
     {
-        StartedProcesses.End(_process);
+        _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
     }

@@ -52,22 +52,12 @@ public sealed class KeptHostsSpecs
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            KillOnParentExit = true,
         };
-        using var process = Process.Start(start)!;
-        StartedProcesses.Add(process);
-        var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         using var late = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        try
-        {
-            await process.WaitForExitAsync(late.Token);
-        }
-        finally
-        {
-            StartedProcesses.End(process);
-        }
-
-        Assert.True(process.ExitCode == 0, $"{process.ExitCode}: {await output}{await error}");
-        return await output;
+        var run = await Process.RunAndCaptureTextAsync(start, late.Token);
+        Assert.True(run.ExitStatus.ExitCode == 0, $"{run.ExitStatus.ExitCode}: {run.StandardOutput}{run.StandardError}");
+        return run.StandardOutput;
     }
 
     /// <summary>Those that the demonstration recorded as its hosts and that still run as what they were.</summary>

@@ -70,12 +70,10 @@ public sealed class RecountTests
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             })!;
-            var errors = process.StandardError.ReadToEndAsync();
-            var output = new MemoryStream();
-            await process.StandardOutput.BaseStream.CopyToAsync(output);
+            var (output, errors) = await process.ReadAllBytesAsync();
             await process.WaitForExitAsync();
-            Assert.True(process.ExitCode == 0, await errors);
-            return Encoding.Latin1.GetString(output.ToArray());
+            Assert.True(process.ExitCode == 0, Encoding.UTF8.GetString(errors));
+            return Encoding.Latin1.GetString(output);
         }
         finally
         {

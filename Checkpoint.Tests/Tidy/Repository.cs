@@ -37,12 +37,12 @@ public static class Repository
         {
             WorkingDirectory = Root,
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
-        using var process = Process.Start(git)!;
-        var files = process.StandardOutput.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        process.WaitForExit();
-        return process.ExitCode == 0 && files.Length > 0
+        var run = Process.RunAndCaptureText(git);
+        var files = run.StandardOutput.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        return run.ExitStatus.ExitCode == 0 && files.Length > 0
             ? [.. files.Distinct().Where(file => File.Exists(PathOf(file)))]
-            : throw new InvalidOperationException($"git ls-files ended with {process.ExitCode}");
+            : throw new InvalidOperationException($"git ls-files ended with {run.ExitStatus.ExitCode}: {run.StandardError}");
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Checkpoint.Tests.Processes;
 using Checkpoint.Tests.Tidy;
 
@@ -18,7 +19,6 @@ public sealed class AspireSampleSpecs : IDisposable
     {
         var ports = LoopbackPorts.Free(3);
         using var appHost = Process.Start(StartInfo(ports[0], ports[1], ports[2]))!;
-        StartedProcesses.Add(appHost);
         var lines = new ProcessLines(appHost);
         appHost.BeginOutputReadLine();
         appHost.BeginErrorReadLine();
@@ -36,10 +36,8 @@ public sealed class AspireSampleSpecs : IDisposable
         }
         finally
         {
-            if (!appHost.HasExited)
-                Signals.Send(appHost.Id, Signal.Term);
+            appHost.Signal(PosixSignal.SIGTERM);
             await appHost.WaitForExitAsync().WaitAsync(HostUnderTest.Patience);
-            StartedProcesses.End(appHost);
             await ProgramsEndedAsync();
         }
 
@@ -77,6 +75,7 @@ public sealed class AspireSampleSpecs : IDisposable
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            KillOnParentExit = true,
             WorkingDirectory = _home.FullName,
             Environment =
             {

@@ -68,7 +68,7 @@ internal sealed class SeparateMachines : IAsyncDisposable
     {
         if (_etcd is not null)
         {
-            StartedProcesses.End(_etcd);
+            _etcd.Kill();
             await _etcd.WaitForExitAsync();
             _etcd.Dispose();
         }
@@ -84,8 +84,9 @@ internal sealed class SeparateMachines : IAsyncDisposable
     {
         var data = Path.Combine(Cluster.Directory, "etcd");
         string[] etcd = ["etcd", $"--data-dir={data}", $"--listen-client-urls={EtcdUrl}", $"--advertise-client-urls={EtcdUrl}"];
-        _etcd = Process.Start("sh", ["-c", "exec \"$@\" >\"$0\" 2>&1", $"{data}.log", .. LauncherOf(null), .. etcd]);
-        StartedProcesses.Add(_etcd);
+        var start = new ProcessStartInfo("sh", ["-c", "exec \"$@\" >\"$0\" 2>&1", $"{data}.log", .. LauncherOf(null), .. etcd]);
+        start.KillOnParentExit = true;
+        _etcd = Process.Start(start)!;
     }
 
     private string[] LauncherOf(int? machine) => machine is null

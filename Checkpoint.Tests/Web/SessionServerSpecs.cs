@@ -71,10 +71,10 @@ public sealed class SessionServerSpecs
                     Environment = { ["HOME"] = Directory.CreateDirectory(home).FullName },
                     RedirectStandardOutput = true,
                     RedirectStandardError = true,
+                    KillOnParentExit = true,
                 },
             };
             process.Start();
-            StartedProcesses.Add(process);
             var lines = new ProcessLines(process);
             process.BeginOutputReadLine();
             process.BeginErrorReadLine();
@@ -87,7 +87,7 @@ public sealed class SessionServerSpecs
 
         public void Dispose()
         {
-            StartedProcesses.End(_process);
+            _process.Kill();
             _process.Dispose();
         }
     }

@@ -90,6 +90,7 @@ public sealed class HostGroup(DemonstrationOptions options, Action<string> say)
             ClusterDirectory = options.Directory,
             Members = Members,
             Index = index,
+            OutlivesParent = true, // run.sh reads the counts from the hosts afterwards, and may keep them.
             SecretFile = options.SecretFile,
             Settings = [.. RelaxedTimeouts, "checkpoint.store.level=background", $"checkpoint.journal.file={Path.Combine(options.Directory, "journal", "journal.db")}"],
         });

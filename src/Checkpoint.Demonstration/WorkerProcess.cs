@@ -41,6 +41,7 @@ public sealed class WorkerProcess
     {
         var start = options is { NativeWorker: { } program, CommandLine: { } commandLine } ? Native(program, commandLine, local) : Managed(hosts, options);
         start.RedirectStandardOutput = start.RedirectStandardError = true;
+        start.KillOnParentExit = true;
         Add(start, "--name", name);
         Add(start, "--file", options.File);
         Add(start, "--piece", options.PieceName);
@@ -49,11 +50,7 @@ public sealed class WorkerProcess
     }
 
     /// <summary>SIGKILL.</summary>
-    public void Kill()
-    {
-        if (!_process.HasExited)
-            _process.Kill();
-    }
+    public void Kill() => _process.Kill();
 
     /// <summary>Its next acknowledged piece counts as its first.</summary>
     public void ForgetProgress()

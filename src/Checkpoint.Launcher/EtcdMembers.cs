@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Checkpoint.Launcher;
 
@@ -11,9 +12,6 @@ public sealed class EtcdMembers(string directory, IReadOnlyList<EtcdMembers.Plac
 
     private readonly Process?[] _processes = new Process?[places.Count];
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(1) };
-
-    /// <summary>Is told of every member that was started.</summary>
-    public Action<Process> OnStarted { get; init; } = _ => { };
 
     /// <summary>More options of each member.</summary>
     public IReadOnlyList<string> Options { get; init; } = [];
@@ -59,7 +57,7 @@ public sealed class EtcdMembers(string directory, IReadOnlyList<EtcdMembers.Plac
 
     public void KillAll() => Kill(Enumerable.Range(0, Count));
 
-    public void Send(int member, Signal signal) => Signals.Send(_processes[member]!.Id, signal);
+    public void Send(int member, Signal signal) => _processes[member]!.Signal((PosixSignal)signal);
 
     /// <summary>Takes the snapshot for <see cref="RestoreAsync"/>.</summary>
     public Task SaveAsync(CancellationToken cancel) => ControlAsync(["snapshot", "save", Snapshot], cancel);
@@ -92,11 +90,9 @@ public sealed class EtcdMembers(string directory, IReadOnlyList<EtcdMembers.Plac
 
     private static async Task RunAsync(string program, string[] arguments, CancellationToken cancel)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
-        await process.WaitForExitAsync(cancel);
-        if (process.ExitCode != 0)
-            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {string.Concat(said)}");
+        var run = await Process.RunAndCaptureTextAsync(program, arguments, cancel);
+        if (run.ExitStatus.ExitCode != 0)
+            throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {run.StandardOutput}{run.StandardError}");
     }
 
     private string DataOf(int index) => Path.Combine(directory, NameOf(index));
@@ -107,14 +103,14 @@ public sealed class EtcdMembers(string directory, IReadOnlyList<EtcdMembers.Plac
     private Process Start(int index)
     {
         var place = places[index];
-        var process = Process.Start("sh", [
+        var start = new ProcessStartInfo("sh", [
             "-c", "exec \"$@\" >>\"$0\" 2>&1", $"{DataOf(index)}.log", .. place.Launcher, "etcd", .. Identity(index),
             $"--listen-peer-urls={place.PeerUrl}", $"--listen-client-urls={place.ClientUrl}", $"--advertise-client-urls={place.ClientUrl}", $"--listen-metrics-urls={place.MetricsUrl}",
             $"--cert-file={place.Certificate}", $"--key-file={place.Key}", $"--trusted-ca-file={authority}", "--client-cert-auth",
             $"--peer-cert-file={place.Certificate}", $"--peer-key-file={place.Key}", $"--peer-trusted-ca-file={authority}", "--peer-client-cert-auth",
             "--heartbeat-interval=50", "--election-timeout=250", "--pre-vote", "--auto-compaction-retention=1h", .. Options]);
-        OnStarted(process);
-        return process;
+        start.KillOnParentExit = true;
+        return Process.Start(start)!;
     }
 
     /// <summary>Empty for a member that does not answer.</summary>

@@ -40,6 +40,9 @@ public sealed record HostLaunch
     /// <summary>As <see cref="IsRelay"/>, for a mirror.</summary>
     public bool IsMirror { get; init; }
 
+    /// <summary>Otherwise the kernel kills the host when this process ends, unless a wrapper has changed its user or group.</summary>
+    public bool OutlivesParent { get; init; }
+
     public string Name => $"{Role}{Index + 1}";
 
     /// <value>host:port</value>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Checkpoint.Launcher;
 
@@ -18,6 +19,7 @@ public sealed class HostProcess : IDisposable
             RedirectStandardInput = hasPipes,
             RedirectStandardOutput = hasPipes,
             RedirectStandardError = hasPipes,
+            KillOnParentExit = !launch.OutlivesParent,
         };
         foreach (var (variable, value) in launch.Variables)
             start.Environment[variable] = value;
@@ -39,11 +41,13 @@ public sealed class HostProcess : IDisposable
 
     public bool IsReady => File.Exists(Launch.ReadyFile) && !HasExited;
 
-    /// <summary>Starts a host that writes to <see cref="HostLaunch.LogFile"/>, so it can outlive this process.</summary>
+    /// <summary>Starts a host that writes to <see cref="HostLaunch.LogFile"/>.</summary>
     public static HostProcess StartWithLogFile(HostLaunch launch)
     {
         Directory.CreateDirectory(launch.DataDirectory);
         File.Delete(launch.ReadyFile);
+
+        // A handle of .NET would lack O_APPEND, so this run would write over the lines of the last.
         return new HostProcess(launch, ["/bin/sh", "-c", "exec \"$@\" </dev/null >>\"$0\" 2>&1", launch.LogFile], hasPipes: false);
     }
 
@@ -71,11 +75,7 @@ public sealed class HostProcess : IDisposable
     }
 
     /// <summary>Does nothing if the host has exited.</summary>
-    public void Send(Signal signal)
-    {
-        if (!HasExited)
-            Signals.TrySend(Pid, signal);
-    }
+    public void Send(Signal signal) => Process.Signal((PosixSignal)signal);
 
     /// <returns>The exit code, or 128 plus the signal that killed the host.</returns>
     public async Task<int> ExitCodeAsync(CancellationToken cancel)

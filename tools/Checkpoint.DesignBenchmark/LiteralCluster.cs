@@ -67,6 +67,7 @@ internal sealed class LiteralCluster(string hocon) : IAsyncDisposable
     {
         string[] arguments = [typeof(LiteralNode).Assembly.Location, "node", $"{port}", $"{_ports[0]}", "--hocon", hocon];
         var start = new ProcessStartInfo(Servers.DotNet, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        start.KillOnParentExit = true;
         // Our host has these too. Without the threshold, large batches would cause full collections.
         start.Environment["DOTNET_GCgen0size"] = "1000000";
         start.Environment["DOTNET_GCLOHThreshold"] = "200000";

@@ -41,8 +41,7 @@ public sealed class PathStringTests : IDisposable
     {
         File.WriteAllText(Path.Combine(_directory.FullName, "file"), "this is a text and no database at all");
         Directory.CreateDirectory(Path.Combine(_directory.FullName, "data"));
-        using (var pipe = Process.Start("mkfifo", Path.Combine(_directory.FullName, "pipe")))
-            pipe.WaitForExit();
+        Process.Run("mkfifo", [Path.Combine(_directory.FullName, "pipe")]);
         var text = $"checkpoint.data-directory = \"@/data\"\ncheckpoint.journal.file = \"@/j.db\"\ncheckpoint.{hocon}";
         Assert.StartsWith($"checkpoint.{Filled(fault)}", Assert.Single(NodeText.FaultsWith(Filled(text))), StringComparison.Ordinal);
     }

@@ -35,7 +35,7 @@ public sealed class ClientProcessTests : GatewayFixture
 
         Assert.Equal("safCkpt=forked", (await ExpectMsgAsync<CheckpointProtocol.Close>(Patience)).Name.ToString());
         Assert.False(child.HasExited);
-        StartedProcesses.End(child);
+        child.Kill();
     }
 
     [Fact(DisplayName = "A client that is stopped, or whose child ends, is not dead")]
@@ -59,17 +59,16 @@ public sealed class ClientProcessTests : GatewayFixture
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                KillOnParentExit = true,
             },
         };
         var lines = new ProcessLines(client);
         client.Start();
         client.BeginOutputReadLine();
         client.BeginErrorReadLine();
-        StartedProcesses.Add(client);
         var line = await lines.FirstAsync(_ => true).WaitAsync(Patience);
         Assert.StartsWith("child ", line);
         var child = Process.GetProcessById(int.Parse(line.AsSpan("child ".Length), CultureInfo.InvariantCulture));
-        StartedProcesses.Add(child);
         return (client, child);
     }
 

@@ -17,7 +17,7 @@ public sealed class ProcessWatchTests : IDisposable
         _events.Dispose();
         foreach (var sleeper in _sleepers)
         {
-            StartedProcesses.End(sleeper);
+            sleeper.Kill();
             sleeper.Dispose();
         }
     }
@@ -69,8 +69,7 @@ public sealed class ProcessWatchTests : IDisposable
 
     private Process Sleeper()
     {
-        var process = Process.Start("sleep", "60");
-        StartedProcesses.Add(process);
+        var process = Process.Start(new ProcessStartInfo("sleep", "60") { KillOnParentExit = true })!;
         _sleepers.Add(process);
         return process;
     }

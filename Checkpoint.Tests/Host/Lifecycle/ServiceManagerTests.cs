@@ -94,9 +94,7 @@ public sealed class ServiceManagerTests
         var directory = Directory.CreateTempSubdirectory("ckpt-");
         var file = Path.Combine(directory.FullName, "checkpointd.service");
         await File.WriteAllTextAsync(file, Unit.Replace("ExecStart=/usr/lib/checkpoint/checkpointd", "ExecStart=/bin/true", StringComparison.Ordinal)); // The host is not installed.
-        using var analyze = Process.Start(new ProcessStartInfo("systemd-analyze", ["verify", file]) { RedirectStandardError = true })!;
-        var said = await analyze.StandardError.ReadToEndAsync();
-        await analyze.WaitForExitAsync();
+        var said = (await Process.RunAndCaptureTextAsync("systemd-analyze", ["verify", file])).StandardError;
         directory.Delete(recursive: true);
 
         Assert.DoesNotContain("checkpointd.service", said, StringComparison.Ordinal); // Of other units of the machine it may say what it likes.

@@ -23,7 +23,10 @@ public sealed class TestEtcd : IAsyncLifetime
     {
         Assert.Equal(0, (await CliRun.OfAsync("certs", "init", FileOf(""), "--host", "127.0.0.1")).ExitCode);
         EtcdMembers.Place[] places = [.. HostCluster.FreePorts(9).Chunk(3).Select(ports => new EtcdMembers.Place("127.0.0.1", ports, FileOf("127.0.0.1.pem"), FileOf("127.0.0.1.key")))];
-        Members = new(_directory, places, FileOf("authority.pem")) { OnStarted = StartedProcesses.Add, Options = ["--heartbeat-interval=100", "--election-timeout=1000", .. Options] };
+        Members = new(_directory, places, FileOf("authority.pem"))
+        {
+            Options = ["--heartbeat-interval=100", "--election-timeout=1000", .. Options],
+        };
         await Members.StartAsync(default);
     }
 
@@ -31,7 +34,7 @@ public sealed class TestEtcd : IAsyncLifetime
     public async Task<(EtcdMembers Members, Uri Endpoint)> StartStrayAsync()
     {
         var place = new EtcdMembers.Place("127.0.0.1", HostCluster.FreePorts(3), FileOf("127.0.0.1.pem"), FileOf("127.0.0.1.key"));
-        var stray = new EtcdMembers(Path.Combine(_directory, "stray"), [place], FileOf("authority.pem")) { OnStarted = StartedProcesses.Add };
+        var stray = new EtcdMembers(Path.Combine(_directory, "stray"), [place], FileOf("authority.pem"));
         await stray.StartAsync(default);
         return (stray, new(place.ClientUrl));
     }
@@ -43,7 +46,6 @@ public sealed class TestEtcd : IAsyncLifetime
         await Members.ControlAsync(["member", "add", "learner", "--learner", $"--peer-urls={place.PeerUrl}"], default);
         var learner = new EtcdMembers(Path.Combine(_directory, "learner"), [place], FileOf("authority.pem"))
         {
-            OnStarted = StartedProcesses.Add,
             Options = ["--name=learner", $"--initial-cluster={Members.Cluster},learner={place.PeerUrl}", "--initial-cluster-state=existing"],
         };
         await learner.StartAsync(default);

@@ -86,7 +86,6 @@ public sealed class ExtremeCallSpecs(ITestOutputHelper output) : IAsyncLifetime
         {
             beside.StandardInput.Close();
             await beside.WaitForExitAsync();
-            StartedProcesses.End(beside);
         }
 
         var said = await saying;
@@ -105,10 +104,9 @@ public sealed class ExtremeCallSpecs(ITestOutputHelper output) : IAsyncLifetime
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
+        start.KillOnParentExit = true;
         start.Environment["CHECKPOINT_SOCKET"] = _cluster.SocketPath(2);
-        var process = Process.Start(start)!;
-        StartedProcesses.Add(process);
-        return process;
+        return Process.Start(start)!;
     }
 
     /// <summary>Its number, and each host with whether it is in it.</summary>

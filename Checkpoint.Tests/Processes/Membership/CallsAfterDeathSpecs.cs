@@ -19,7 +19,6 @@ public sealed class CallsAfterDeathSpecs(ITestOutputHelper output)
             var site = new TrialSite(directory, ["dotnet", "exec", HostUnderTest.Assembly()], Repository.PathOf("hocon/node1.conf"))
             {
                 Settings = TestTimes.Settings,
-                OnStarted = StartedProcesses.Add,
             };
             var options = new TrialOptions("--kills", "2", "--names", "16", "--seed", $"{seed}") { Site = site, Output = lines };
             var report = await new CallTrial(options).RunAsync();

@@ -27,13 +27,13 @@ internal sealed class ChildApplication : IDisposable
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                KillOnParentExit = true,
             },
         };
         foreach (var (name, value) in variables)
             _process.StartInfo.Environment[name] = value;
         _lines = new ProcessLines(_process);
         _process.Start();
-        StartedProcesses.Add(_process);
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
@@ -65,7 +65,7 @@ internal sealed class ChildApplication : IDisposable
 
     public void Dispose()
     {
-        StartedProcesses.End(_process);
+        _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
     }

@@ -19,7 +19,6 @@ public sealed class HostUnderTest : IAsyncDisposable
         _lines = new ProcessLines(_host.Process);
         _host.Process.BeginOutputReadLine();
         _host.Process.BeginErrorReadLine();
-        StartedProcesses.Add(_host.Process);
     }
 
     public string Name => _host.Name;
@@ -89,7 +88,7 @@ public sealed class HostUnderTest : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        StartedProcesses.End(_host.Process);
+        _host.Process.Kill();
         await _host.Process.WaitForExitAsync();
         _host.Dispose();
     }

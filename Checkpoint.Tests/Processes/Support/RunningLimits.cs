@@ -6,10 +6,6 @@ namespace Checkpoint.Tests.Processes;
 internal static class RunningLimits
 {
     /// <param name="limit">As prlimit has it: <c>--nofile=100:600</c>.</param>
-    public static void Set(HostUnderTest host, string limit)
-    {
-        using var prlimit = Process.Start("prlimit", [$"--pid={host.Pid}", limit])!;
-        prlimit.WaitForExit();
-        Assert.Equal(0, prlimit.ExitCode);
-    }
+    public static void Set(HostUnderTest host, string limit) =>
+        Assert.Equal(0, Process.Run("prlimit", [$"--pid={host.Pid}", limit]).ExitCode);
 }

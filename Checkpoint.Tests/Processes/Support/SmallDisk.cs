@@ -44,9 +44,8 @@ public sealed class SmallDisk : IDisposable
 
     private static void Run(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments))!;
-        process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)}: {process.ExitCode}");
+        var status = Process.Run(program, arguments);
+        Assert.True(status.ExitCode == 0, $"{program} {string.Join(' ', arguments)}: {status.ExitCode}");
     }
 }
 

@@ -25,9 +25,7 @@ public static class TimeNamespace
     {
         try
         {
-            using var process = Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-            var text = process.StandardOutput.ReadToEnd();
-            process.WaitForExit();
+            var text = Process.RunAndCaptureText(command[0], command[1..]).StandardOutput;
             return double.TryParse(text, CultureInfo.InvariantCulture, out var seconds) ? seconds : null;
         }
         catch (System.ComponentModel.Win32Exception)

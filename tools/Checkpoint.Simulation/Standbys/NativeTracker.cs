@@ -96,8 +96,7 @@ internal sealed unsafe partial class NativeTracker : SafeHandle
         while (!Directory.Exists(Path.Combine(root.FullName, "Checkpoint.Native")))
             root = root.Parent ?? throw new DirectoryNotFoundException($"no folder above {AppContext.BaseDirectory} has Checkpoint.Native");
         var native = Path.Combine(root.FullName, "Checkpoint.Native");
-        using var build = Process.Start("bash", [Path.Combine(native, "build.sh"), "tracker"]);
-        build.WaitForExit();
+        var build = Process.Run("bash", [Path.Combine(native, "build.sh"), "tracker"]);
         return build.ExitCode == 0
             ? Path.Combine(native, "build", "tracker", "libtracker.so")
             : throw new InvalidOperationException($"Checkpoint.Native/build.sh tracker ended with {build.ExitCode}");

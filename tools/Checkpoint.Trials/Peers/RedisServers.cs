@@ -123,7 +123,7 @@ public sealed class RedisServers : IAsyncDisposable
     {
         var directory = Directory.CreateDirectory(Path.Combine(_directory, name)).FullName;
         string[] arguments = ["--bind", "127.0.0.1", "--port", Text(port), "--dir", directory, "--logfile", "redis.log", "--save", "", "--appendonly", "no", .. more];
-        _processes.Add(Process.Start(new ProcessStartInfo(program, arguments))!);
+        _processes.Add(Process.Start(new ProcessStartInfo(program, arguments) { KillOnParentExit = true })!);
     }
 
     /// <summary>WAIT counts the replicas that have everything.</summary>

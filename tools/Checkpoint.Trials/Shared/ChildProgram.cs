@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Threading.Channels;
 
 namespace Checkpoint.Trials;
@@ -14,13 +15,18 @@ public sealed class ChildProgram : IDisposable
     public ChildProgram(string[] command, Predicate<string>? intercept = null)
     {
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        start.KillOnParentExit = true;
         _process = Process.Start(start)!;
         _reading = ReadAllAsync(_process.StandardOutput, intercept ?? (_ => false));
     }
 
     public int Pid => _process.Id;
 
-    public void Send(Signal signal) => Signals.Send(_process.Id, signal);
+    public void Send(Signal signal)
+    {
+        if (!_process.Signal((PosixSignal)signal))
+            throw new TrialException($"{this} has ended");
+    }
 
     public async Task<string> AskAsync(string question, TimeSpan limit)
     {

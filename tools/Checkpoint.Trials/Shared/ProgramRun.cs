@@ -8,11 +8,9 @@ public sealed record ProgramRun(int ExitCode, string Text)
     {
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["CHECKPOINT_SOCKET"] = socket;
-        using var process = Process.Start(start)!;
-        await using var killer = cancel.Register(process.Kill);
-        var texts = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
-        await process.WaitForExitAsync(cancel);
-        return new(process.ExitCode, string.Concat(texts));
+        start.KillOnParentExit = true;
+        var run = await Process.RunAndCaptureTextAsync(start, cancel);
+        return new(run.ExitStatus.ExitCode, run.StandardOutput + run.StandardError);
     }
 
     /// <exception cref="TrialException">Its exit code is not 0.</exception>

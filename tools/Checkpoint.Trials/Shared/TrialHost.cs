@@ -111,7 +111,6 @@ public sealed class TrialHost : IAsyncDisposable
         if (!_site.HasProbation && _run is not null && Directory.Exists(_launch.DataDirectory))
             File.Delete(Path.Combine(_launch.DataDirectory, "departures"));
         _run = HostProcess.StartWithLogFile(_launch with { Command = [.. _place.Launcher, .. Command] });
-        _site.OnStarted(_run.Process);
     }
 
     /// <exception cref="TrialException">It has ended, or the time is over.</exception>

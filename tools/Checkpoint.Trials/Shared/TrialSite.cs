@@ -28,9 +28,6 @@ public sealed record TrialSite(string Directory, IReadOnlyList<string> HostComma
     /// <summary>Most trials evict the same hosts again and again, and each start then clears their count.</summary>
     public bool HasProbation { get; init; }
 
-    /// <summary>Is told of every process that was started.</summary>
-    public Action<Process> OnStarted { get; init; } = _ => { };
-
     public static IReadOnlyList<string> SqliteIn(string directory) => [$"checkpoint.journal.file={Path.Combine(directory, "journal.db")}"];
 
     public TrialSite With(params string[] settings) => this with { Settings = [.. Settings, .. settings] };
