@@ -130,9 +130,10 @@ internal sealed class LeaseWorld : IAsyncDisposable
         private async Task<ICheckpoint?> OpenAsync(ICheckpointClient client, string method, object?[] arguments)
         {
             var name = (CheckpointName)arguments[0]!;
+            var access = arguments.OfType<OpenFlags>().Single();
             var real = method == nameof(client.TryOpenAsync)
-                ? await client.TryOpenAsync(name)
-                : await client.OpenOrCreateAsync(name, (CheckpointAttributes?)arguments[1]);
+                ? await client.TryOpenAsync(name, access)
+                : await client.OpenOrCreateAsync(name, (CheckpointAttributes?)arguments[1], access);
             return real is null ? null : Interposed.On(real, (called, given) => Call(real, called, given));
         }
 

@@ -10,7 +10,8 @@ public sealed class ProtocolQuestionTests
 {
     private const int TooOld = HostProtocol.Oldest - 1;
 
-    private static readonly string Refusal = $"node1 runs a cluster of host protocol {TooOld}, and this release needs {HostProtocol.Oldest}: "
+    private static readonly string Refusal =
+        $"node1 runs a cluster of host protocol {TooOld}, and this release needs {HostProtocol.Oldest}: "
         + "once all its hosts run 0.10, run 'checkpoint upgrade' there";
 
     [Fact(DisplayName = "An open waits for a view, is refused until the upgrade, and asks nothing after it")]
