@@ -206,7 +206,7 @@ internal sealed class TableUpdate
     {
         var pages = SectionPages.CountOf(after?.Size ?? 0);
 
-        // All hosts must have the same parts, and 0.9 merges them last only for a large section.
+        // All hosts must have the same parts, and 0.10 merges them last only for a large section.
         var mergesLast = before?.Size > ContentLimits.SectionSizeMaxBytes;
         foreach (var copied in _table.Records.RemovePages(id.Bytes, pages, SectionPages.CountOf(before?.Size ?? 0), mergesLast))
             yield return RemovalWork + copied;

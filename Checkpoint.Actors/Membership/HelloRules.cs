@@ -11,7 +11,7 @@ public static class HelloRules
     /// <summary>Version and commit. It may differ between the hosts of a cluster.</summary>
     public const string Release = "the release";
 
-    /// <summary>Always <see cref="HostProtocol.Implied"/>, because 0.9 refuses any other value.</summary>
+    /// <summary>Always <see cref="HostProtocol.Implied"/>, because 0.10 refuses any other value.</summary>
     public const string Protocol = "the protocol between hosts";
 
     /// <summary>

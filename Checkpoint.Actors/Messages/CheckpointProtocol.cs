@@ -62,8 +62,7 @@ public static class CheckpointProtocol
         public const OpenFlags Remote = (OpenFlags)0x40;
 
         /// <summary>
-        /// A flag of ours, only in a close: a lost session gives the handle up because one like it was reattached. This needs
-        /// <see cref="ProtocolFor.ReplacedHandles"/>.
+        /// A flag of ours, only in a close: a lost session gives the handle up because one like it was reattached.
         /// </summary>
         public const OpenFlags Replaced = (OpenFlags)0x08;
 
@@ -106,7 +105,7 @@ public static class CheckpointProtocol
     public sealed record SetRetention(CheckpointName Name, ulong Number, long Deadline, IncarnationId Incarnation, long Duration)
         : CheckpointCommand(Name, Number, Deadline)
     {
-        /// <summary>A longer retention stays. This needs <see cref="ProtocolFor.RetentionFlags"/>.</summary>
+        /// <summary>A longer retention stays.</summary>
         public bool OnlyRaises { get; init; }
     }
 

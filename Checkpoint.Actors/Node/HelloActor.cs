@@ -23,7 +23,6 @@ internal sealed class HelloActor : ReceiveActor
         Receive<ViewAdopted>(adopted =>
         {
             _own = own with { Cluster = adopted.View.Cluster, IsMember = adopted.View.Contains(own.Sender) };
-            _own = _own with { Limits = seeds?.HelloIn(adopted.View).Limits ?? own.Limits };
             seeds?.OnView(adopted.View);
         });
         Receive<Checked>(found => found.Asker.Tell(_own with { Seed = found.Answer }));

@@ -53,8 +53,7 @@ internal sealed class SeedProbe(
     /// <param name="rows">Read after the seed has answered: it may have written the first view a moment ago.</param>
     private SeedReport Classify(HostHello theirs, IReadOnlyList<View> rows)
     {
-        // An upgrade may have followed the seed's answer, so the settings are compared as of the seed's view.
-        var mine = helloIn(rows.FirstOrDefault(row => row.Number == theirs.Seed?.View) ?? (rows.Count == 0 ? null : rows[^1]));
+        var mine = helloIn(rows.Count == 0 ? null : rows[^1]);
         var (answer, self) = (theirs.Seed, ownAnswer());
         var report = new SeedReport(theirs.Sender.Address, SeedStatus.Same)
         {

@@ -95,8 +95,6 @@ public sealed class SeedWatch
         }
     }
 
-    internal HostHello HelloIn(View view) => _helloIn(view);
-
     internal void OnView(View view) => _view = view;
 
     internal void OnYielding(PeerMessage.Yielding yielding)

@@ -60,13 +60,12 @@ public sealed record NodeOptions(string NodeName, AgentOptions Agent, Checkpoint
     public string Journal { get; init; } = "";
 
     /// <summary>What hosts compare before one joins the others, as an operator writes it (<see cref="HelloRules"/>).</summary>
-    /// <param name="view">The cluster's newest view; null for a new cluster.</param>
-    public ImmutableArray<HostLimit> ComparedLimits(View? view = null) =>
+    public ImmutableArray<HostLimit> ComparedLimits() =>
     [
         // Only the map's buckets have to be the same: what each host may hold, it tells the others.
         new HostLimit("checkpoint.replication.memory-max", string.Create(CultureInfo.InvariantCulture, $"{Math.Min(MapBytes ?? Machine.BytesMax, BucketPool.QuotaMaxBytes)} B")),
         new HostLimit("checkpoint.replication.lease", string.Create(CultureInfo.InvariantCulture, $"{Machine.Lease / AisTime.NanosecondsPerMillisecond}ms")),
-        new HostLimit("checkpoint.store", Machine.Levels.In(view).AnySaved ? "on" : "off"),
+        new HostLimit("checkpoint.store", Machine.Levels.AnySaved ? "on" : "off"),
         new HostLimit(HelloRules.Protocol, HostProtocol.Implied.ToString(CultureInfo.InvariantCulture)),
         new HostLimit(HelloRules.Release, Release),
     ];

@@ -17,7 +17,7 @@ public static class NodeProtocol
 
     public sealed record Draining(ulong Number) : IMessage;
 
-    /// <summary>To a host that has started after a relay's clean stop. This needs <see cref="ProtocolFor.StoppedRelays"/>.</summary>
+    /// <summary>To a host that has started after a relay's clean stop.</summary>
     /// <param name="Ago">Nanoseconds since that stop.</param>
     internal sealed record RelayStopped(HostId Relay, long Ago) : IMessage;
 

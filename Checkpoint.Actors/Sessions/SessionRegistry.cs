@@ -306,8 +306,7 @@ public sealed class SessionRegistry : ReceiveActor
         if (introduction.IsAnswer)
             return;
         Sender.Tell(new NodeProtocol.Introduction(_node.Self, _node.NodeName, true));
-        if (_node.Machine?.Protocol >= ProtocolFor.StoppedRelays)
-            _node.StoppedRelays.Awaited(Now).ForEach(relay => Sender.Tell(new NodeProtocol.RelayStopped(relay.Stopped, Now - relay.Since)));
+        _node.StoppedRelays.Awaited(Now).ForEach(relay => Sender.Tell(new NodeProtocol.RelayStopped(relay.Stopped, Now - relay.Since)));
     }
 
     /// <summary>A host that has introduced itself since the other one spoke is there.</summary>

@@ -204,8 +204,7 @@ public sealed class ContentStore(IStoreRows rows, IRedoFiles? redoFiles = null)
         var header = _transaction.Row;
         header.Clear();
         var firstRedoFile = Math.Max(_firstRedoFile, batch.FirstRedoFile);
-        var version = firstRedoFile > 0 ? StoreFormat.Version : StoreFormat.VersionWithoutRedo;
-        var written = new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _transaction.Sum, version);
+        var written = new StoreHeader(batch.Metadata, batch.Cluster, Commits + 1, _transaction.Sum, StoreFormat.Version);
         StoreFormat.Write(header, written with { FirstRedoFile = firstRedoFile });
         StoreFormat.Seal(StoreFormat.HeaderKey, header);
         rows.Put(StoreFormat.HeaderKey, header.Written.Span);

@@ -17,13 +17,8 @@ public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Leve
 
     public static readonly SaveLevels None = new(SaveLevel.Memory, []);
 
-    /// <summary>The configuration names no default level, so that depends on the cluster: see <see cref="In"/>.</summary>
-    public bool IsUnset { get; init; }
-
     /// <summary>Whether the host needs a store.</summary>
-    public bool AnySaved => Default != SaveLevel.Memory || AnyPatternSaves;
-
-    private bool AnyPatternSaves => Patterns.Any(pattern => pattern.Level != SaveLevel.Memory);
+    public bool AnySaved => Default != SaveLevel.Memory || Patterns.Any(pattern => pattern.Level != SaveLevel.Memory);
 
     public bool AnyFsync { get; } = Default == SaveLevel.Fsync || Patterns.Any(pattern => pattern.Level == SaveLevel.Fsync);
 
@@ -31,23 +26,8 @@ public sealed record SaveLevels(SaveLevel Default, IReadOnlyList<(SaveLevel Leve
     {
         var word = reader.OneOf("store.level", "", "memory", "background", "fsync");
         var patterns = StrongestFirst.SelectMany(level => ReadPatterns(reader, level).Select(pattern => (level, pattern))).ToList();
-        return word.Length == 0
-            ? new(SaveLevel.Background, patterns) { IsUnset = true }
-            : new(Enum.Parse<SaveLevel>(word, ignoreCase: true), patterns);
+        return new(word.Length == 0 ? SaveLevel.Background : Enum.Parse<SaveLevel>(word, ignoreCase: true), patterns);
     }
-
-    /// <summary>
-    /// The levels that apply in that view. Beside hosts of 0.9 an unset level means memory, as it does for them. But if no pattern
-    /// explains the view's stores, the level was set until now, and its removal must not drop the content.
-    /// </summary>
-    /// <param name="view">Null for a new cluster.</param>
-    public SaveLevels In(View? view) =>
-        IsUnset && view is { Protocol: < ProtocolFor.DefaultStores } && (AnyPatternSaves || view.RequiredStores.IsEmpty)
-            ? new(SaveLevel.Memory, Patterns)
-            : this;
-
-    /// <summary>The host has a store, which stays empty until <c>checkpoint upgrade</c>, because the hosts of 0.9 had none.</summary>
-    public bool IsStoreUnusedIn(View? view) => AnySaved && !In(view).AnySaved;
 
     /// <summary>A pattern may leave out <c>safCkpt=</c>.</summary>
     public SaveLevel Of(CheckpointName name)

@@ -18,8 +18,8 @@ internal static class StoreFormat
     /// <summary>The newest format. Each earlier one is a subset of it.</summary>
     public const ushort Version = 5;
 
-    /// <summary>A store keeps this format, which 0.9 reads, until it has had a redo log.</summary>
-    public const ushort VersionWithoutRedo = 4;
+    /// <summary>The last format whose header names no file of the redo log.</summary>
+    private const ushort VersionWithoutRedo = 4;
 
     /// <summary>From this format on, a store may have parts of deleted checkpoints, which are not in the sum.</summary>
     public const ushort VersionWithGarbage = 2;
@@ -84,8 +84,7 @@ internal static class StoreFormat
             to.I64(number);
         to.Bool(store.ReplacesDamaged);
         to.U64(header.Sum);
-        if (header.Version > VersionWithoutRedo)
-            to.I64(header.FirstRedoFile);
+        to.I64(header.FirstRedoFile);
     }
 
     /// <exception cref="NotSupportedException">A later release wrote it.</exception>

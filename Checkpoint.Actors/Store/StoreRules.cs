@@ -5,6 +5,24 @@ namespace Checkpoint.Actors.Store;
 /// <summary>Whether a host may start with the store that it found. Pure.</summary>
 public static class StoreRules
 {
+    /// <summary>Below this protocol, a cluster without a <c>checkpoint.store.level</c> had no stores.</summary>
+    private const int FirstProtocolWithDefaultStores = 11;
+
+    /// <summary>
+    /// A cluster of an older protocol may have run without stores, and ignored this one, whose content is then stale. Another host may
+    /// already have raised that cluster, so the views since then count only if they have had a store of this node.
+    /// </summary>
+    /// <param name="views">Those that the journal keeps, the oldest first.</param>
+    public static bool WasIgnored(StoreContents store, string node, IReadOnlyList<View> views)
+    {
+        var (id, written) = (store.Metadata.Id, store.Metadata.WrittenInView);
+        var last = views.LastOrDefault(view =>
+            view.RequiredStores.IsEmpty || view.RequiredStores.Any(required => required.Node == node || required.StoreId == id));
+        return last is { RequiredStores.IsEmpty: true, Protocol: < FirstProtocolWithDefaultStores }
+            && written > 0
+            && (store.Cluster != last.Cluster || written <= last.Number);
+    }
+
     /// <summary>
     /// D4: the journal must be of the store's cluster, and not older than the store. Otherwise view numbers and sequences would be used
     /// twice, and deletions would be forgotten.

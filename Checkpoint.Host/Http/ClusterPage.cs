@@ -29,7 +29,6 @@ public static class ClusterPage
             agent.Serving,
             View = agent.ViewNumber,
             agent.JournalAway,
-            AsksHosts = true, // The page of a host of 0.9 also reads this report, and advises an upgrade without this field.
             agent.Hosts.Protocol,
             PossibleProtocol = agent.Hosts.PossibleProtocol(missing.Count),
             Hosts = addresses.Select(address => new
@@ -79,7 +78,7 @@ public static class ClusterPage
     /// <summary><c>/content/alarms</c>. Several hosts raise the same alarm, each with its own figures, so the first one's counts.</summary>
     public static HttpAnswer PrivateAlarms(IEnumerable<PeerSummaries.Row> summaries) => HttpAnswer.Json(new
     {
-        Rows = summaries.SelectMany(row => row.Summary?.Details?.PrivateAlarms ?? [], (row, alarm) => (row.Host, Alarm: alarm))
+        Rows = summaries.SelectMany(row => row.Summary?.Details.PrivateAlarms ?? [], (row, alarm) => (row.Host, Alarm: alarm))
             .GroupBy(raised => (raised.Alarm.Kind, raised.Alarm.Subject))
             .SelectMany(same => same.Where(raised => raised.Host == same.First().Host))
             .Select(raised => new { raised.Alarm.Kind, raised.Alarm.Subject, raised.Alarm.Text }),
@@ -95,7 +94,7 @@ public static class ClusterPage
         summary.Primaries,
         summary.BytesUsed,
         summary.BytesMax,
-        summary.Details?.ProcessBytes,
+        summary.Details.ProcessBytes,
         summary.Calls,
         summary.FailedCalls,
         summary.Redis,

@@ -59,7 +59,7 @@ public sealed class HostPages(HostState state, ContentGuard guard)
     private List<PeerSummaries.Row> Summaries(CheckpointNode node, bool ofAll) =>
     [
         new(node.Services.Self, OwnSummary.Of(state, node.Services), IsSilent: false),
-        .. ofAll ? _summaries.Learn(node, ViewHosts(), state.Read().Agent?.Hosts.Protocol ?? 0) : [],
+        .. ofAll ? _summaries.Learn(node, ViewHosts()) : [],
     ];
 
     private HttpAnswer Content(HttpRequest request, bool isOfCluster)

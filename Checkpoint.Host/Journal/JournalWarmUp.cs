@@ -20,12 +20,13 @@ public static class JournalWarmUp
     /// Tries until it has worked: a journal that is away, locked, or whose plugin lost what it was asked while it could not initialize itself (the asker
     /// waits 30 s for it in vain) is there at a later try.
     /// </summary>
-    /// <param name="address">This host's, so that no two live hosts write the same id.</param>
+    /// <param name="address">This host's, so that no two live hosts write the same id. Null: it only reads.</param>
     /// <param name="oneTry">A try that has not ended by then is given up for the next one.</param>
     /// <param name="failed">Told of each try that came to nothing.</param>
     /// <exception cref="OperationCanceledException">It has not worked by then, or the actor system has ended.</exception>
     public static async Task RunAsync(
-        ActorSystem system, string pluginId, string address, TimeSpan oneTry, TimeProvider clock, Action<string> failed, CancellationToken cancel)
+        ActorSystem system, string pluginId, string? address, TimeSpan oneTry, TimeProvider clock, Action<string> failed,
+        CancellationToken cancel)
     {
         while (true)
         {
@@ -40,7 +41,8 @@ public static class JournalWarmUp
 
     /// <returns>Why the one try has failed; null if it has worked.</returns>
     public static async Task<string?> TryAsync(
-        ActorSystem system, string pluginId, string address, TimeSpan oneTry, TimeProvider clock, CancellationToken cancel, bool installsFence = false)
+        ActorSystem system, string pluginId, string? address, TimeSpan oneTry, TimeProvider clock, CancellationToken cancel,
+        bool installsFence = false)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         IActorRef? writer = null;
@@ -52,7 +54,8 @@ public static class JournalWarmUp
                 isComplete = await PostgreSqlFence.IsInstalledAsync(plugin.GetString("connection-string"), cancel).WaitAsync(oneTry, clock, cancel);
 
             var usedPlugin = isComplete ? pluginId : JournalOptions.SchemaPlugin;
-            writer = system.ActorOf(Props.Create(() => new Writer(IdOf(pluginId, address), usedPlugin, done)));
+            var (id, writes) = (IdOf(pluginId, address ?? "nobody"), address is not null);
+            writer = system.ActorOf(Props.Create(() => new Writer(id, usedPlugin, writes, done)));
             await done.Task.WaitAsync(oneTry, clock, cancel);
             if (!isComplete)
                 await PostgreSqlFence.InstallAsync(plugin.GetString("connection-string"), cancel);
@@ -79,7 +82,7 @@ public static class JournalWarmUp
     {
         private readonly TaskCompletionSource _done;
 
-        public Writer(string persistenceId, string pluginId, TaskCompletionSource done)
+        public Writer(string persistenceId, string pluginId, bool writes, TaskCompletionSource done)
         {
             PersistenceId = persistenceId;
             JournalPluginId = pluginId;
@@ -87,7 +90,13 @@ public static class JournalWarmUp
             var run = new byte[sizeof(long)];
             BinaryPrimitives.WriteInt64LittleEndian(run, AddressUidExtension.Uid(Context.System));
             Recover<byte[]>(_ => { });
-            Recover<RecoveryCompleted>(_ => Persist(run, _ => DeleteMessages(LastSequenceNr - 1)));
+            Recover<RecoveryCompleted>(_ =>
+            {
+                if (writes)
+                    Persist(run, _ => DeleteMessages(LastSequenceNr - 1));
+                else
+                    Finish();
+            });
             Command<DeleteMessagesSuccess>(_ => Finish());
             Command<DeleteMessagesFailure>(failure => Fail(failure.Cause));
         }

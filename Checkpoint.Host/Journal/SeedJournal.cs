@@ -12,7 +12,7 @@ namespace Checkpoint.Host.Journal;
 /// <param name="oneTry">How long one read or write may take before it is tried again.</param>
 public sealed class SeedJournal(ActorSystem system, string address, TimeSpan oneTry, TimeProvider clock) : ISeedJournal
 {
-    private const string Plugin = "akka.persistence.journal.views";
+    internal const string Plugin = "akka.persistence.journal.views";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 

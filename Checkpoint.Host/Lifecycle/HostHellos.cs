@@ -15,5 +15,5 @@ internal static class HostHellos
         HostIds.Of(Cluster.Get(system).SelfUniqueAddress),
         configuration.Options.NodeName,
         view?.Cluster ?? Guid.Empty,
-        configuration.Node.ComparedLimits(view));
+        configuration.Node.ComparedLimits());
 }

@@ -73,7 +73,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
         };
         _redis = _options.Redis is { } redis ? new(system, redis) : null;
         _ = WatchAsync(seeds);
-        var prepared = PrepareAsync(seeds, address, waiting.Token);
+        var prepared = PrepareAsync(journal, seeds, address, waiting.Token);
         var health = configuration.Node.Machine.Health with { Departures = departures.Current };
         if (health.Wait > 0)
             await BeginProbationAsync(Task.WhenAny(prepared, seeds.Refused), limit);
@@ -140,19 +140,27 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
 
     private async Task<NodeStore?> OpenStoreAsync(SeedJournal journal, CancellationTokenSource limit, CancellationToken waiting)
     {
-        var views = journal.ViewsAsync(waiting);
-        await Within("read the journal's views", views, waiting);
-        var newest = await views is [.., var last] ? last : null;
+        var views = await RefuseOlderClusterAsync(journal, waiting);
+        var newest = views is [.., var last] ? last : null;
         state.AwaitsStores = configuration.Node.Machine.Levels.AnySaved && newest is { RequiredStores.IsEmpty: false };
         if (state.AwaitsStores)
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
         var checks = new JoinChecks(system, configuration, newest, clock);
-        await Within("asked the hosts of an older protocol", checks.RefuseOlderClusterAsync(waiting), waiting);
         await Within("asked the cluster for its size", checks.RefuseIfTooSmallAsync(waiting), waiting);
-        var store = await _store.OpenAsync(newest, HostIds.Of(Cluster.Get(system).SelfUniqueAddress), checks);
+        var store = await _store.OpenAsync(views, HostIds.Of(Cluster.Get(system).SelfUniqueAddress), checks);
         if (store is not { Contents.Metadata.WrittenInView: > 0 })
             await Within("probed the hosts of the journal", checks.RefuseForeignJournalAsync(waiting), waiting);
         return store;
+    }
+
+    /// <returns>The journal's views, the oldest first.</returns>
+    private async Task<IReadOnlyList<View>> RefuseOlderClusterAsync(SeedJournal journal, CancellationToken waiting)
+    {
+        var views = journal.ViewsAsync(waiting);
+        await Within("read the journal's views", views, waiting);
+        var checks = new JoinChecks(system, configuration, await views is [.., var newest] ? newest : null, clock);
+        await Within("asked the hosts of an older protocol", checks.RefuseOlderClusterAsync(waiting), waiting);
+        return await views;
     }
 
     /// <summary>The fault for which a host has left may also keep it from the journal, so its probation begins before it has reached that.</summary>
@@ -195,8 +203,11 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     }
 
     /// <summary>All that comes before the service's actors, which would found a cluster where the journal has none.</summary>
-    private async Task<LossDetector> PrepareAsync(SeedWatch seeds, string address, CancellationToken waiting)
+    private async Task<LossDetector> PrepareAsync(SeedJournal journal, SeedWatch seeds, string address, CancellationToken waiting)
     {
+        // A host that an older cluster refuses must leave no row behind, so the first use of the journal only reads.
+        await WarmUpAsync(SeedJournal.Plugin, address: null, waiting);
+        await RefuseOlderClusterAsync(journal, waiting);
         foreach (var plugin in HostConfiguration.JournalPlugins)
             await WarmUpAsync(plugin, address, waiting);
         await Within("read the journal's views", seeds.AnswerAsync(state.Http, _redis?.Announced, waiting), waiting);
@@ -295,7 +306,7 @@ public sealed class HostRun(ActorSystem system, HostConfiguration configuration,
     }
 
     /// <summary>A journal that does not answer at first is tried again as long as the start may take.</summary>
-    private async Task WarmUpAsync(string plugin, string address, CancellationToken waiting)
+    private async Task WarmUpAsync(string plugin, string? address, CancellationToken waiting)
     {
         var last = "";
         try

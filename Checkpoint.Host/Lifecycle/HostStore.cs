@@ -31,10 +31,10 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
         && configuration.Options.Journal is { IsSqlite: true, File: var file }
         && Path.GetDirectoryName(file) == Path.TrimEndingDirectorySeparator(configuration.Options.DataDirectory);
 
-    /// <param name="newest">The journal's newest view.</param>
+    /// <param name="views">Those of the journal, the oldest first.</param>
     /// <returns>Null if the configuration asks for none.</returns>
     /// <exception cref="StartFailedException">The host cannot start with it.</exception>
-    public async Task<NodeStore?> OpenAsync(View? newest, HostId self, JoinChecks checks)
+    public async Task<NodeStore?> OpenAsync(IReadOnlyList<View> views, HostId self, JoinChecks checks)
     {
         if (!configuration.Node.Machine.Levels.AnySaved)
         {
@@ -45,7 +45,7 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
 
         try
         {
-            return await LoadAsync(newest, self, checks);
+            return await LoadAsync(views, self, checks);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
@@ -70,13 +70,14 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
 
     public void Dispose() => _opened?.Dispose();
 
-    private async Task<NodeStore> LoadAsync(View? newest, HostId self, JoinChecks checks)
+    private async Task<NodeStore> LoadAsync(IReadOnlyList<View> views, HostId self, JoinChecks checks)
     {
+        var newest = views is [.., var last] ? last : null;
         var (node, began) = (configuration.Options.NodeName, clock.GetTimestamp());
         var memory = new ContentMemory { PartsMax = configuration.Node.Pool.Count };
         _opened = StoreDirectory.Open(_path, node, memory, line => log.Warning("{0}", line));
-        if (configuration.Node.Machine.Levels.IsStoreUnusedIn(newest))
-            _opened = LeaveUnused(_opened, newest!, memory);
+        if (StoreRules.WasIgnored(_opened.Contents!, node, views))
+            _opened = MoveAside(_opened, memory);
         var found = _opened.Contents!.Metadata;
 
         // Only one process has an address, so there a store of another name is the original and not a copy.
@@ -122,15 +123,11 @@ internal sealed class HostStore(HostConfiguration configuration, ILoggingAdapter
         return new(_path, _opened.Store, _opened.Contents, memory);
     }
 
-    /// <summary>A cluster of 0.9 may have ignored a store of an earlier time. The upgrade must neither restore nor erase that.</summary>
-    /// <returns>An empty store, or one that is ahead of the journal and so stops the start.</returns>
-    private StoreDirectory LeaveUnused(StoreDirectory opened, View newest, ContentMemory memory)
+    /// <summary>The stale content must be neither restored nor erased.</summary>
+    /// <returns>An empty store.</returns>
+    private StoreDirectory MoveAside(StoreDirectory opened, ContentMemory memory)
     {
-        log.Warning("Content is only in memory, as with 0.9, until 'checkpoint upgrade' turns the stores on.");
-        var (found, cluster) = (opened.Contents!.Metadata, opened.Contents.Cluster);
-        if (found.WrittenInView == 0 || (cluster == newest.Cluster && found.WrittenInView > newest.Number))
-            return opened;
-
+        var found = opened.Contents!.Metadata;
         opened.Contents.Release();
         opened.Dispose();
         _opened = null;

@@ -13,10 +13,10 @@ namespace Checkpoint.Host.Lifecycle;
 internal sealed class JoinChecks(ActorSystem system, HostConfiguration configuration, View? newest, TimeProvider clock)
 {
     /// <summary>The upgrade needs <c>--force</c>, because this host is missing from the cluster.</summary>
-    public const string OlderClusterAdvice = "If all other hosts run 0.9, run 'checkpoint upgrade --force' there. "
+    public const string OlderClusterAdvice = "If all other hosts run 0.10, run 'checkpoint upgrade --force' there. "
         + "Otherwise stop all hosts, and install this release on each. "
         + "Only saved checkpoints survive that stop, so first run 'checkpoint export' with the command line of those hosts. "
-        + "To avoid a stop, install 0.9 on this machine, and then on the others: see docs/UPGRADING.md";
+        + "To avoid a stop, install 0.10 on this machine, and then on the others: see docs/UPGRADING.md";
 
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(250);
 
@@ -58,7 +58,7 @@ internal sealed class JoinChecks(ActorSystem system, HostConfiguration configura
             ExitCode.BadConfiguration);
     }
 
-    /// <summary>Call it before the store is opened, which the release of the other hosts may not be able to read afterwards.</summary>
+    /// <summary>Call it before the first write to the journal, and again before the store is opened.</summary>
     /// <exception cref="StartFailedException">The view's hosts run, with a protocol that this release does not speak.</exception>
     public async Task RefuseOlderClusterAsync(CancellationToken cancel)
     {

@@ -43,8 +43,6 @@ internal sealed class StoreCopies(string directory, string node, HostId self, Vi
     /// <summary>Call it when the store is opened, and again at a clean stop.</summary>
     public void RecordOrigin()
     {
-        if (newest?.Protocol < ProtocolFor.StoreOrigin)
-            return;
         try
         {
             _origin.Record(_lastRun is null ? [self] : [self, _lastRun]);

@@ -76,8 +76,6 @@ internal sealed class HostFinder(HostClientOptions options, HostConnector connec
             try
             {
                 using var session = Open(address);
-                if (((NodeHosts)session.Call(new GetNodeHosts())!).Protocol < ProtocolFor.MovedCheckpoints)
-                    continue;
                 foreach (var batch in gone.Except(deleted).ToList().Chunk(DeletionsAtOnce))
                     deleted.AddRange(((KnownDeletions)session.Call(new FindDeletions(batch))!).Checkpoints);
             }

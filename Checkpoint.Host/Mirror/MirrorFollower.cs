@@ -92,7 +92,7 @@ internal sealed class MirrorFollower(
     }
 
     /// <inheritdoc cref="MirrorMachine.Promote"/>
-    /// <param name="begin">Null at the end, and from a command line of 0.9.</param>
+    /// <param name="begin">Null at the end.</param>
     public void Promote(Promotion stage, BeginPromotion? begin = null)
     {
         lock (_saving)

@@ -20,7 +20,7 @@ internal sealed class MoveRecorder(string name, MirrorMachine machine)
         if (site.Cluster != machine.Cluster)
             throw new CheckpointException(AisStatus.Exist, $"{session.Address} is of another cluster");
         var protocol = ((NodeHosts)session.Call(new GetNodeHosts())!).Protocol;
-        if (protocol < ProtocolFor.MovedCheckpoints)
+        if (protocol < HostProtocol.Oldest)
         {
             throw new CheckpointException(
                 AisStatus.NotSupported, $"with host protocol {protocol}, the first site cannot refuse writes to the moved checkpoints");

@@ -24,13 +24,12 @@ public sealed class PeerSummaries(TimeProvider clock)
     private Dictionary<HostId, Peer> _peers = [];
 
     /// <summary>It asks nobody after the host has left, when Akka would log the send as an error.</summary>
-    /// <param name="protocol">That of the view.</param>
-    public IReadOnlyList<Row> Learn(CheckpointNode node, IEnumerable<HostId> view, int protocol)
+    public IReadOnlyList<Row> Learn(CheckpointNode node, IEnumerable<HostId> view)
     {
         var cluster = Cluster.Get(node.System);
         if (cluster.IsTerminated)
             return [];
-        var query = new PeerMessage.SummaryQuery(node.Services.Self, WantsDetails: protocol >= ProtocolFor.SummaryDetails);
+        var query = new PeerMessage.SummaryQuery(node.Services.Self);
         return Learn(view.Where(host => host != node.Services.Self), host => node.System
             .ActorSelection($"{HostIds.AddressOf(host, cluster.SelfAddress)}/user/{SummaryActor.Name}")
             .Ask<PeerMessage.Summary>(query, Patience));

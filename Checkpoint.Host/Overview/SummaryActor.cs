@@ -10,7 +10,7 @@ internal sealed class SummaryActor : ReceiveActor
 {
     public const string Name = "checkpoint-summary";
 
-    public SummaryActor(HostState state) => ReceiveAsync<PeerMessage.SummaryQuery>(async query =>
+    public SummaryActor(HostState state) => ReceiveAsync<PeerMessage.SummaryQuery>(async _ =>
     {
         if (state.Node is not { Services: var node })
             return;
@@ -18,7 +18,7 @@ internal sealed class SummaryActor : ReceiveActor
         // It has a thread of its own, because it blocks for a second if the agent hangs.
         var summary = await Task.Factory.StartNew(
             () => OwnSummary.Of(state, node), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        Sender.Tell(new PeerMessage.Summary(node.Self, query.WantsDetails ? summary : summary with { Details = null }));
+        Sender.Tell(new PeerMessage.Summary(node.Self, summary));
     });
 
     public static Props Props(HostState state) => Akka.Actor.Props.Create(() => new SummaryActor(state));

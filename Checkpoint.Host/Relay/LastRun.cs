@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Checkpoint.Actors.ClusterMembers;
 using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Relay;
@@ -23,7 +22,7 @@ public sealed class LastRun(string directory, string boot)
 
     private string RunFile => Path.Combine(directory, RunName);
 
-    /// <summary>A file of its own, because a relay of 0.9 accepts nothing but the number in the other.</summary>
+    /// <summary>A file of its own, because a relay of 0.10 accepts nothing but the number in the other.</summary>
     private string OriginFile => Path.Combine(directory, OriginName);
 
     /// <summary>A sandbox may hide the id of the boot. The directory alone then decides.</summary>
@@ -36,12 +35,7 @@ public sealed class LastRun(string directory, string boot)
         var text = File.Exists(RunFile) ? File.ReadAllText(RunFile) : "";
         if (!ulong.TryParse(text, CultureInfo.InvariantCulture, out var run) || run <= long.MaxValue)
             return null;
-        var origin = File.Exists(OriginFile) ? File.ReadAllText(OriginFile) : "";
-        if (origin.StartsWith($"{run} ", StringComparison.Ordinal))
-            return origin == OriginOf(run) ? run : null;
-
-        // An earlier release has recorded this run, so only the file's age can show that it is of another boot.
-        return File.GetLastWriteTimeUtc(RunFile) >= AisTime.ToUtc(LocalNode.BootTime()).UtcDateTime ? run : null;
+        return File.Exists(OriginFile) && File.ReadAllText(OriginFile) == OriginOf(run) ? run : null;
     }
 
     /// <exception cref="IOException">The files cannot be written.</exception>

@@ -71,7 +71,7 @@ internal sealed class MirrorSender(CheckpointNode node, HostConfiguration config
         RequireProtocolOf(join);
         if (join.Cluster != Guid.Empty && join.Cluster != view.Cluster)
             throw new CheckpointException(AisStatus.Exist, $"the host is of cluster {view.Cluster}, and the copy of {join.Cluster}");
-        if (!configuration.Node.Machine.Levels.In(view).AnySaved)
+        if (!configuration.Node.Machine.Levels.AnySaved)
             throw new CheckpointException(AisStatus.NotSupported, "only saved checkpoints are mirrored, and the host has no checkpoint.store");
         if (_current is { } other && other.Store != join.Store)
             throw new CheckpointException(AisStatus.Busy, $"the host sends to the mirror {other.Name}");

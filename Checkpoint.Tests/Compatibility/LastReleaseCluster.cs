@@ -36,7 +36,7 @@ public sealed class LastReleaseCluster : IAsyncLifetime
     private string[] SettingsOf(int node) =>
     [
         "checkpoint.faults.enabled=on",
-        "checkpoint.store.level=background",
+        "checkpoint.store.level=",
         "checkpoint.store.fsync=[\"sync*\"]",
         $"checkpoint.http.endpoint={Ports[2 + node]}",
         .. OldRedisKeys.SettingsFor(Release.Last, Ports[5 + node]),

@@ -48,9 +48,6 @@ public sealed partial class NameTests
         var defaults = ConfigurationFactory.ParseString(File.ReadAllText(Release.PathOf(Release.Last, "defaults.conf")));
         var today = ConfigurationFactory.ParseString(Repository.Read("hocon/checkpoint.reference.conf"));
 
-        // The changelog has the step for this key, whose default in 0.9 was memory.
-        today = ConfigurationFactory.ParseString("checkpoint.store.level = memory").WithFallback(today);
-
         Assert.Equal(Values(defaults), Values(today));
 
         IEnumerable<string> Values(Config config) =>

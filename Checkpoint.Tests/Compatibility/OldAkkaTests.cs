@@ -14,6 +14,7 @@ public sealed class OldAkkaTests
     [Theory(DisplayName = "The lease of an earlier release's node is taken until that node's own timeout has passed, and then free")]
     [InlineData(Release.Eighth)]
     [InlineData(Release.Ninth)]
+    [InlineData(Release.Tenth)]
     public Task Reservation(string release) => LeaseWorld.RunAsync(async world =>
     {
         await FillAsync(await world.OpenAsync(), release, "akka-leases.jsonl");
@@ -43,6 +44,7 @@ public sealed class OldAkkaTests
     [Theory(DisplayName = "The snapshots of an earlier release's node give their state, sequence number and time, and take a newer one")]
     [InlineData(Release.Seventh)]
     [InlineData(Release.Ninth)]
+    [InlineData(Release.Tenth)]
     public async Task Snapshots(string release)
     {
         await using var service = new FakeCheckpointService();

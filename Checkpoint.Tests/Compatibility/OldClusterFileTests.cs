@@ -12,6 +12,7 @@ public sealed class OldClusterFileTests
     [InlineData(Release.Seventh, "c")]
     [InlineData(Release.Eighth, "far-a")] // This is a mirror, so both files have format 2.
     [InlineData(Release.Ninth, "far-a")]
+    [InlineData(Release.Tenth, "far-a")]
     public async Task Plan_and_manifest(string release, string node)
     {
         var path = Release.PathOf(release, "bundle.json");
@@ -31,6 +32,7 @@ public sealed class OldClusterFileTests
     [Theory(DisplayName = "An earlier file of departures gives its count and its reason")]
     [InlineData(Release.Seventh)]
     [InlineData(Release.Ninth)]
+    [InlineData(Release.Tenth)]
     public void Departures(string release)
     {
         using var file = new DeparturesFile(Release.PathOf(release, "departures"), NoLogger.Instance, TimeProvider.System);

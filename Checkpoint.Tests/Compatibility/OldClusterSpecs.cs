@@ -14,14 +14,16 @@ using HostExit = Checkpoint.Host.Lifecycle.ExitCode;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// Two processes take the stores and the journal of an earlier release from a protocol below 10 to today's. Hosts of 0.9 keep the
-/// protocol that they find, so they stand for a cluster that has never been raised.
+/// Two processes take the stores and the journal of an earlier release from a protocol below 11 to today's. Hosts of 0.10 run
+/// them at protocol 10, so they stand for a cluster that has not had its <c>checkpoint upgrade</c>.
 /// </summary>
 [Collection(nameof(DeadHosts))]
 [Trait("Category", "Long")]
 public sealed class OldClusterSpecs : IAsyncLifetime
 {
     private const int Killed = 128 + 9;
+    private const string Advice = "node1 runs a cluster of host protocol 10, and this release needs 11. If all other hosts run 0.10, "
+        + "run 'checkpoint upgrade --force' there. Otherwise stop all hosts, and install this release on each.";
 
     private readonly HostCluster _cluster = HostCluster.Of(2);
     private OldJournal? _journal;
@@ -36,14 +38,45 @@ public sealed class OldClusterSpecs : IAsyncLifetime
         return _cluster.DisposeAsync().AsTask();
     }
 
-    [NeedsFact(History, DisplayName = "A running cluster of protocol 9 refuses a host, which changes nothing, until it is raised")]
-    public Task Refusal() => AssertRefusalAsync(Release.Eighth, protocol: 9);
+    [NeedsFact(History, DisplayName = "A running cluster of protocol 10 refuses a host, which changes nothing, until it is raised")]
+    public async Task Refusal()
+    {
+        var content = await LoadAsync(Release.Ninth);
+        _cluster.Program = (await LastBuild.GetAsync()).Host;
+        var old = await _cluster.StartAllAsync();
+        await AssertCommandsAtProtocol10Async(content);
+        old[1].Term();
+        await old[1].ExitCodeAsync();
+        await Eventually.TrueAsync("a view without node2", async () => (await Journal.ViewsAsync())[^1].Hosts.Length == 1);
+        _cluster.Program = null;
 
-    [NeedsFact(History, DisplayName = "A running cluster of protocol 4 does the same")]
-    [Trait("Category", "Release")]
-    public Task Refusal_at_protocol_4() => AssertRefusalAsync(Release.Third, protocol: 4);
+        await AssertRefusedAsync();
 
-    [NeedsFact(History, DisplayName = "A host that finds a running cluster of protocol 7 only after its check is refused all the same")]
+        Assert.Contains(Advice, await DoctorAsync(1), StringComparison.Ordinal);
+        await RaiseAndJoinAsync(content);
+        await (content with { Socket = _cluster.SocketPath(1) }).AssertWholeAsync();
+    }
+
+    [NeedsFact(History, DisplayName = "A running cluster of protocol 10 without stores does the same, and no store is created or moved")]
+    public async Task Refusal_without_stores()
+    {
+        var content = await LoadAsync(Release.TenthWithoutStores);
+        _cluster.Settings.Clear();
+        _cluster.Level = [];
+        _cluster.Program = (await LastBuild.GetAsync()).Host;
+        await _cluster.Start(0).ReadyAsync();
+        _cluster.Program = null;
+
+        await AssertRefusedAsync();
+        await AssertRefusedAsync("checkpoint.store.directory=absent");
+
+        Assert.False(Directory.Exists(Path.Combine(_cluster.DataDirectory(1), "absent")));
+        await RaiseAndJoinAsync(content);
+        Assert.Empty(await (content with { Socket = _cluster.SocketPath(1) }).NamesAsync());
+        Assert.Single(Directory.GetDirectories(StoreSpecs.StoreOf(_cluster, 1), "unused-*"));
+    }
+
+    [NeedsFact(History, DisplayName = "A host that finds a running cluster of protocol 10 only after its check is refused all the same")]
     public async Task Lost_race()
     {
         await LoadAsync(Release.Sixth);
@@ -60,19 +93,19 @@ public sealed class OldClusterSpecs : IAsyncLifetime
 
         Assert.Equal(HostExit.BadConfiguration, await host.ExitCodeAsync());
         Assert.Contains(host.Log, line => line.Contains("restarting inside this process: other hosts run", StringComparison.Ordinal));
-        Assert.Contains("node1 runs a cluster of host protocol 7", host.Tail(), StringComparison.Ordinal);
+        Assert.Contains(Advice, host.Tail(), StringComparison.Ordinal);
         Assert.Equal(views, await ViewNumbersAsync());
         Assert.Equal(1, FormatOfStore(1));
     }
 
-    [NeedsFact(History, DisplayName = "The content outlasts the raise by a start and the way back to 0.9, and fencing numbers rise")]
+    [NeedsFact(History, DisplayName = "The content outlasts the raise by a start and the way back to 0.10, and fencing numbers rise")]
     public async Task Way_back()
     {
         var content = await LoadAsync(Release.Sixth);
         var last = await LastBuild.GetAsync();
         List<(int Protocol, long Fencing)> runs = [];
 
-        foreach (var program in (string?[])[last.Host, null, last.Host])
+        foreach (var program in (string?[])[null, last.Host, null])
         {
             _cluster.Program = program;
             var hosts = await _cluster.StartAllAsync();
@@ -82,7 +115,7 @@ public sealed class OldClusterSpecs : IAsyncLifetime
             await KillAsync(hosts);
         }
 
-        Assert.Equal([7, 10, 10], runs.Select(run => run.Protocol));
+        Assert.Equal([11, 11, 11], runs.Select(run => run.Protocol));
         Assert.Equal(runs.Select(run => run.Fencing).Distinct().Order(), runs.Select(run => run.Fencing));
         Assert.Single((await Journal.ViewsAsync()).Select(view => view.Cluster).Distinct());
     }
@@ -102,8 +135,8 @@ public sealed class OldClusterSpecs : IAsyncLifetime
         _cluster.Launcher = [];
         var hosts = await _cluster.StartAllAsync();
 
-        Assert.Equal((7, 10), (before[^1].Protocol, raised[before.Count].Protocol));
-        Assert.Equal((1, 1, 4), (beforeCommit, withinCommit, afterCommit));
+        Assert.Equal((7, 11), (before[^1].Protocol, raised[before.Count].Protocol));
+        Assert.Equal((1, 1, 5), (beforeCommit, withinCommit, afterCommit));
         await content.AssertWholeAsync();
         Assert.DoesNotContain(hosts.SelectMany(host => host.Log), line => line.Contains(" ERROR ", StringComparison.Ordinal));
     }
@@ -130,43 +163,43 @@ public sealed class OldClusterSpecs : IAsyncLifetime
         Assert.Equal($"fsync {earlierRuns + 1}", OldExportTests.Values(shown, ["level", "NumSections"]));
     }
 
-    private async Task AssertRefusalAsync(string release, int protocol)
+    private async Task AssertRefusedAsync(params string[] settings)
     {
-        var content = await LoadAsync(release);
-        _cluster.Program = (await LastBuild.GetAsync()).Host;
-        var old = await _cluster.StartAllAsync();
-        await AssertCommandsBelowProtocol10Async(content, protocol);
-        old[1].Term();
-        await old[1].ExitCodeAsync();
-        await Eventually.TrueAsync("a view without node2", async () => (await Journal.ViewsAsync())[^1].Hosts.Length == 1);
-        var (views, files) = (await ViewNumbersAsync(), HashesOfStore(1));
-        var advice = $"node1 runs a cluster of host protocol {protocol}, and this release needs 10. If all other hosts run 0.9, "
-            + "run 'checkpoint upgrade --force' there. Otherwise stop all hosts, and install this release on each.";
-        _cluster.Program = null;
+        var (rows, files) = (await RowsAsync(), HashesOfStore(1));
 
-        var refused = _cluster.Start(1);
+        var refused = _cluster.Start(1, settings);
 
         Assert.Equal(HostExit.BadConfiguration, await refused.ExitCodeAsync());
-        Assert.Contains(advice, refused.Tail(), StringComparison.Ordinal);
-        Assert.Contains(advice, await DoctorAsync(1), StringComparison.Ordinal);
-        Assert.Equal(views, await ViewNumbersAsync());
+        Assert.Contains(Advice, refused.Tail(), StringComparison.Ordinal);
+        Assert.Equal(rows, await RowsAsync());
         Assert.Equal(files, HashesOfStore(1));
+    }
 
+    private async Task RaiseAndJoinAsync(OldContent content)
+    {
         var raise = await content.JsonAsync("upgrade", "--force");
         await _cluster.Start(1).ReadyAsync();
 
-        Assert.Equal($"{protocol} 10", OldExportTests.Values(raise, ["previous", "protocol"]));
-        await (content with { Socket = _cluster.SocketPath(1) }).AssertWholeAsync();
+        Assert.Equal("10 11", OldExportTests.Values(raise, ["previous", "protocol"]));
     }
 
-    private async Task AssertCommandsBelowProtocol10Async(OldContent content, int protocol)
+    /// <summary>The running node1 goes on writing its own startup row and the events of its checkpoints, so those are left out.</summary>
+    private async Task<List<string>> RowsAsync() =>
+    [
+        .. (await Journal.RowsAsync())
+            .Where(row => !row.Id.EndsWith(_cluster.AddressOf(0), StringComparison.Ordinal))
+            .Where(row => !row.Id.StartsWith("checkpoint-n", StringComparison.Ordinal))
+            .Select(row => $"{row.Id} {row.Sequence} {row.IsDeleted} {Convert.ToHexString(row.Message)}"),
+    ];
+
+    private async Task AssertCommandsAtProtocol10Async(OldContent content)
     {
         var file = Path.Combine(_cluster.Directory, "backup.export");
 
         var exported = await content.JsonAsync("export", file, "safCkpt=sync");
         var import = await _cluster.CommandAsync(0, "import", file, "--as", "copy");
 
-        Assert.Equal(protocol, await content.ProtocolAsync());
+        Assert.Equal(10, await content.ProtocolAsync());
         Assert.NotEqual(0, exported.GetProperty("checkpoints")[0].GetProperty("sections").GetInt32());
         Assert.Equal(CliExit.Refused, import.ExitCode);
         Assert.Contains("checkpoint upgrade", import.Error, StringComparison.Ordinal);
@@ -214,7 +247,7 @@ public sealed class OldClusterSpecs : IAsyncLifetime
 
     private List<string> HashesOfStore(int index) =>
     [
-        .. Directory.GetFiles(StoreSpecs.StoreOf(_cluster, index)).Order(StringComparer.Ordinal)
+        .. Directory.GetFiles(StoreSpecs.StoreOf(_cluster, index), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
             .Select(file => $"{file} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(file)))}"),
     ];
 

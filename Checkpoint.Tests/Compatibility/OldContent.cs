@@ -12,6 +12,8 @@ namespace Checkpoint.Tests.Compatibility;
 /// <param name="Socket">Of a host that has restored the stores.</param>
 internal sealed record OldContent(string From, string Kind, string Socket)
 {
+    private const string Collocated = "safCkpt=collocated";
+
     private static readonly string[] Attributes =
         [.. OldExportTests.Attributes, "incarnation", "CreationTimestamp", "NumSections", "level"];
 
@@ -25,8 +27,9 @@ internal sealed record OldContent(string From, string Kind, string Socket)
 
         // A restored collocated checkpoint has no active replica, and cannot be read without one.
         await using var client = await ConnectAsync();
-        await using var collocated = await client.OpenAsync("safCkpt=collocated");
-        await collocated.SetActiveReplicaAsync();
+        await using var collocated = dumps.ContainsKey(Collocated) ? await client.OpenAsync(Collocated) : null;
+        if (collocated is not null)
+            await collocated.SetActiveReplicaAsync();
 
         foreach (var shown in saved)
         {
@@ -41,6 +44,9 @@ internal sealed record OldContent(string From, string Kind, string Socket)
             Assert.Contains("SA_AIS_ERR_NOT_EXIST", run.Error, StringComparison.Ordinal);
         }
     }
+
+    public async Task<string[]> NamesAsync() =>
+        [.. (await JsonAsync("list")).EnumerateArray().Select(row => row.GetProperty("name").GetString()!)];
 
     public async Task<int> ProtocolAsync() => (await JsonAsync("status")).GetProperty("protocol").GetInt32();
 

@@ -37,6 +37,8 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
     [InlineData(Release.Eighth, "sqlite")]
     [InlineData(Release.Ninth, "sqlite")]
     [InlineData(Release.Ninth, "postgresql")]
+    [InlineData(Release.Tenth, "sqlite")]
+    [InlineData(Release.Tenth, "postgresql")]
     public async Task Rows(string release, string kind)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, PostgreSql(kind), movesHosts: false);
@@ -59,7 +61,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
         OldJournal.AssertRead(Release.SixthRaisedByNinth, "sqlite", await journal.RowsAsync());
     }
 
-    [Theory(DisplayName = "A host starts on the journal, goes on at protocol 10, reports each checkpoint as lost, and creates each again")]
+    [Theory(DisplayName = "A host starts on the journal, goes on at protocol 11, reports each checkpoint as lost, and creates each again")]
     [MemberData(nameof(Journals))]
     public async Task Start(string release, string kind)
     {
@@ -77,7 +79,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
         var continued = await ViewRowsAsync(journal);
         Assert.Equal(views, continued.Take(views.Count));
         Assert.True(continued.Count > views.Count, "no view was added");
-        Assert.All((await journal.ViewsAsync()).Skip(views.Count), view => Assert.Equal(10, view.Protocol));
+        Assert.All((await journal.ViewsAsync()).Skip(views.Count), view => Assert.Equal(11, view.Protocol));
         foreach (var name in names.Concat(["safCkpt=unlinked", "safCkpt=ends", "safCkpt=gone"]))
             Assert.Contains("checkpoint created", (await host.RunAsync("put", name, "s", "--text", "new")).Out, StringComparison.Ordinal);
         Assert.DoesNotContain(" ERROR ", host.Log, StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Checkpoint.Host.Mirror;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Cluster;
 using Checkpoint.Tests.Processes;
@@ -23,6 +24,7 @@ public sealed class OldMirrorSpecs : IAsyncLifetime
     [Theory(DisplayName = "A mirror without hosts starts on an earlier folder, and gives its round, its content and its kept export")]
     [InlineData(Release.Eighth)]
     [InlineData(Release.Ninth)]
+    [InlineData(Release.Tenth)]
     public async Task Folder(string release)
     {
         await StartMirrorAsync(release);
@@ -42,6 +44,19 @@ public sealed class OldMirrorSpecs : IAsyncLifetime
         Assert.Equal("gone", (await AtHostAsync("get", "safCkpt=unlinked", "s")).Out);
         await AssertSameSectionsAsync(release, "redis", "redis-cache", "sync-redis", "safCkpt=sync", OldRaisedLimits.Name);
         await OldRaisedLimits.AssertKeptAsync(_site.SocketPath(0));
+    }
+
+    [Fact(DisplayName = "A promoted mirror of the tenth release stays promoted, and knows what it has moved")]
+    public async Task Promoted()
+    {
+        await StartMirrorAsync(Release.TenthAfterMove);
+
+        var status = JsonOf(await CliRun.OfAsync("mirror", "status", "--json", "--data", _site.MirrorSocket));
+
+        string[] fields = ["state", "hasCopy", "checkpoints", "roundTime"];
+        var recorded = Assert.Single(Release.Documents(Release.TenthAfterMove, "mirror-status.jsonl"));
+        Assert.Equal(OldExportTests.Values(recorded, fields), OldExportTests.Values(status, fields));
+        Assert.Equal("north-*", Assert.Single(MoveFile.Read(Path.Combine(DataDirectory, "mirror"))!.Names!).Text);
     }
 
     private static JsonElement JsonOf(CliRun run) => JsonSerializer.Deserialize<JsonElement>(run.Out);

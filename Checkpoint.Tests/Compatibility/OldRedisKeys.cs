@@ -34,7 +34,7 @@ internal static class OldRedisKeys
             await AssertCollectionsGrowAsync(writer);
         if (release is not (Release.Fourth or Release.Fifth))
             await AssertStreamsGrowAsync(writer);
-        if (release is Release.Eighth or Release.Ninth)
+        if (release is Release.Eighth or Release.Ninth or Release.Tenth)
         {
             await AssertGroupsGoOnAsync(writer);
             await AssertCountsGrowAsync(writer);

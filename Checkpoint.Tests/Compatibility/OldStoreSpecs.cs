@@ -7,14 +7,14 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Compatibility;
 
 /// <summary>
-/// Today's hosts restore what hosts of earlier releases left in their stores and in each kind of journal, and go on at protocol 10.
+/// Today's hosts restore what hosts of earlier releases left in their stores and in each kind of journal, and go on at protocol 11.
 /// The third release was stopped with PostgreSQL and the ConfigMap, and all other hosts were killed.
 /// The fourth release ran at protocol 5 with Redis keys. With SQLite, node2 was killed before it had freed a deleted checkpoint's rows.
 /// The fifth ran at protocol 6, with flat collections, and paged ones that it had changed in place. The sixth ran at protocol 7,
 /// and also had streams, with deleted and trimmed entries. The seventh ran at protocol 8, with change rows and a tree of version 2.
 /// The eighth ran at protocol 9, with raised limits, trees of version 3, consumer groups, HyperLogLogs and the report of a mirror.
 /// The ninth ran at protocol 10 with the same, and its mirror reported a kept export. On the data of the sixth, it has left stores with
-/// both slices and change rows.
+/// both slices and change rows. The tenth ran at protocol 11 with the same content, and with an unset level.
 /// </summary>
 [Collection(nameof(DeadHosts))]
 [Trait("Category", "Long")]
@@ -33,6 +33,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     [InlineData(Release.Seventh)]
     [InlineData(Release.Eighth)]
     [InlineData(Release.Ninth)]
+    [InlineData(Release.Tenth)]
     [InlineData(Release.SixthRaisedByNinth)]
     public async Task With_SQLite(string release)
     {
@@ -47,6 +48,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     [InlineData(Release.Sixth)]
     [InlineData(Release.Seventh)]
     [InlineData(Release.Eighth)]
+    [InlineData(Release.Ninth)]
     public async Task Redis_export(string release)
     {
         var export = Path.Combine(_directory, "content.export");
@@ -58,13 +60,14 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         await host.RunAsync("import", export);
 
         await OldRedisKeys.AssertKeptAsync(release, "sqlite", ports[1]);
-        if (release == Release.Eighth)
+        if (release is Release.Eighth or Release.Ninth)
             await OldRaisedLimits.AssertKeptAsync(host.Options.SocketPath);
     }
 
     [Theory(DisplayName = "A store and its PostgreSQL journal give every saved checkpoint, attribute, section and byte")]
     [InlineData(Release.Third)]
     [InlineData(Release.Ninth)]
+    [InlineData(Release.Tenth)]
     public async Task With_PostgreSQL(string release)
     {
         using var journal = await OldJournal.LoadAsync(release, _directory, postgreSql.ConnectionString);
@@ -78,6 +81,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     [InlineData(Release.Third, "/checkpoint/")]
     [InlineData(Release.Fourth, "/fourth/")]
     [InlineData(Release.Ninth, "/ninth/")]
+    [InlineData(Release.Tenth, "/tenth/")]
     public async Task With_etcd(string release, string prefix)
     {
         using var dead = new DeadHosts();
@@ -92,6 +96,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     [Theory(DisplayName = "A store and its ConfigMap give every saved checkpoint, attribute, section and byte")]
     [InlineData(Release.Third)]
     [InlineData(Release.Ninth)]
+    [InlineData(Release.Tenth)]
     public async Task With_Kubernetes(string release)
     {
         using var dead = new DeadHosts();
@@ -108,6 +113,8 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
     [InlineData(Release.Fourth, "etcd")]
     [InlineData(Release.Ninth, "etcd")]
     [InlineData(Release.Ninth, "kubernetes")]
+    [InlineData(Release.Tenth, "etcd")]
+    [InlineData(Release.Tenth, "kubernetes")]
     public void Rows(string release, string kind) => OldJournal.AssertRead(release, kind, Values(release, kind, hex => hex).SelectMany(
         pair => RegisterRows.Decode(pair.Key, pair.Value).Rows,
         (pair, row) => new OldJournal.Row(pair.Key, row.Sequence, IsDeleted: false, row.Serializer, row.Manifest, row.Message.ToArray())));
@@ -153,7 +160,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
         }, FileHost.Patience);
 
         var alarms = (await content.JsonAsync("status")).GetProperty("alarms").EnumerateArray();
-        Assert.Equal(content.From == Release.Ninth, alarms.Any(alarm => alarm.GetProperty("kind").ValueEquals("mirror-kept")));
+        Assert.Equal(content.From != Release.Eighth, alarms.Any(alarm => alarm.GetProperty("kind").ValueEquals("mirror-kept")));
     }
 
     private async Task AssertRestoresAsync(string release, string kind, params string[] settings)
@@ -171,7 +178,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
             await Task.WhenAll(hosts.Select(host => host.ReadyAsync()));
             var content = new OldContent(release, kind, hosts[0].Options.SocketPath);
             await content.AssertWholeAsync();
-            Assert.Equal(10, await content.ProtocolAsync());
+            Assert.Equal(11, await content.ProtocolAsync());
             await AssertPositionRisesAsync(content);
             if (hasRedis)
             {
@@ -179,7 +186,7 @@ public sealed class OldStoreSpecs(PostgreSqlServer postgreSql, TestEtcd etcd)
                 Assert.All(hosts, host => Assert.Matches("Read [1-9][0-9]* checkpoints with [0-9]+ sections from the store", host.Log));
             }
 
-            if (hasRedis && release is Release.Eighth or Release.Ninth)
+            if (hasRedis && release is Release.Eighth or Release.Ninth or Release.Tenth)
             {
                 await OldRaisedLimits.AssertKeptAsync(content.Socket);
                 await AssertMirrorIsReportedAsync(content);

@@ -30,10 +30,7 @@ internal sealed partial class RecordedPrograms(LastReleaseCluster cluster)
         foreach (var recorded in RecordedStep.Read(Release.Last, "commands.txt"))
         {
             var line = recorded.Line.Replace("{dir}", directory).Replace("{host}", program).Replace("{redis}", Redis);
-
-            // The default retention of 0.9 was one hour.
-            var facts = recorded.Facts.Select(fact => fact.Replace(".RetDuration=3600000000000", $".RetDuration={long.MaxValue}"));
-            var step = new RecordedStep(line, [.. facts]);
+            var step = recorded with { Line = line };
             var run = await RunAsync(step);
 
             // Round trips and clock offsets are null until the hosts have measured them, and stale reads find a new section late.

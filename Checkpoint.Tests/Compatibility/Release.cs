@@ -20,14 +20,27 @@ internal static class Release
     public const string Seventh = "57462770";
     public const string Eighth = "db3f2ad0";
     public const string Ninth = "8bb1e7a2";
+    public const string Tenth = "41a6b612";
 
     /// <summary>Hosts of the ninth release on the data of the sixth. They raised its protocol from 7 to 10 between two writes.</summary>
     public const string SixthRaisedByNinth = $"{Ninth}/raised";
 
-    /// <summary>The only release whose programs and files must keep working.</summary>
-    public const string Last = Ninth;
+    /// <summary>A lone host of the tenth release, whose store hung while it answered writes, and which was then killed.</summary>
+    public const string TenthWithRedoLog = $"{Tenth}/redo";
 
-    public static TheoryData<string> All => [First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth, Ninth];
+    /// <summary>A host of the tenth release and its mirror, after the promotion of the names "north-*" to another cluster.</summary>
+    public const string TenthAfterMove = $"{Tenth}/moved";
+
+    /// <summary>
+    /// Hosts of the tenth release on the data of the ninth, at protocol 10 and without stores. Node1 had no level, so it has an unused
+    /// store and has moved the earlier one aside. Node2 had the level memory, and has ignored its store.
+    /// </summary>
+    public const string TenthWithoutStores = $"{Tenth}/unused";
+
+    /// <summary>The only release whose programs and files must keep working.</summary>
+    public const string Last = Tenth;
+
+    public static TheoryData<string> All => [First, Second, Third, Fourth, Fifth, Sixth, Seventh, Eighth, Ninth, Tenth];
 
     public static string PathOf(string release, string file) =>
         Repository.PathOf($"Checkpoint.Tests/Compatibility/testdata/{release}/{file}");

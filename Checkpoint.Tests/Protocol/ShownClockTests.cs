@@ -8,12 +8,12 @@ public sealed class ShownClockTests
 {
     private readonly SimShown _shown = new(slots: 4);
 
-    [Fact(DisplayName = "A host states its lease where a library of 0.9 looks for it, and one that knows only CLOCK_MONOTONIC finds none")]
+    [Fact(DisplayName = "A host states its lease where a library of 0.10 looks for it")]
     public void Last_release()
     {
         _shown.Sections.ServeUntil(500);
 
-        Assert.Equal((1u, 500L, 0L), (_shown.Memory.Read<uint>(12), _shown.Memory.Read<long>(48), _shown.Memory.Read<long>(24)));
+        Assert.Equal((500L, 0L), (_shown.Memory.Read<long>(48), _shown.Memory.Read<long>(24)));
     }
 
     [Fact(DisplayName = "A client whose CLOCK_BOOTTIME is behind the host's, in another time namespace, does not use the memory")]

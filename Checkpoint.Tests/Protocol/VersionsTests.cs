@@ -18,8 +18,7 @@ public sealed class VersionsTests
     [Fact(DisplayName = "Hosts of one protocol version say the same bytes to one another, and write the same rows")]
     public void Hosts()
     {
-        var view = new View(1, [], [], [], [], new("a", 1)) { Protocol = HostProtocol.Oldest };
-        var limits = HostConfiguration.From(NodeText.Parse(NodeText.Right)).Node.ComparedLimits(view);
+        var limits = HostConfiguration.From(NodeText.Parse($"{NodeText.Right}checkpoint.store.level = memory\n")).Node.ComparedLimits();
         var said = SamplesOf(First)
             .Concat(CheckpointEventCodecTests.Golden.Select(row => $"{row[0]} {row[1]}"))
             .Concat(CheckpointMessageCodecTests.Messages.Select(message => Convert.ToHexString(CheckpointMessageCodec.Encode(message, now: 0))))

@@ -25,7 +25,7 @@ public sealed class LastRunTests : IDisposable
         Assert.Null(new LastRun(copy, "boot").Read());
     }
 
-    [Fact(DisplayName = "Release 0.9 reads a relay's last run, and one without its origin counts unless it is older than the boot")]
+    [Fact(DisplayName = "Release 0.10 reads a relay's last run, and one without its origin does not count")]
     public void Earlier_release()
     {
         var last = LastRun.In(_directory);
@@ -33,10 +33,8 @@ public sealed class LastRunTests : IDisposable
         Assert.Equal($"{Run - 1}", File.ReadAllText(RunFile));
 
         File.WriteAllText(RunFile, $"{Run}");
-        Assert.Equal(Run, last.Read());
+        Assert.Null(last.Read());
         File.Delete(Path.Combine(_directory, "relay-origin"));
-        Assert.Equal(Run, last.Read());
-        File.SetLastWriteTimeUtc(RunFile, DateTime.UnixEpoch);
         Assert.Null(last.Read());
     }
 }

@@ -159,7 +159,7 @@ public sealed class ChangeRowTests
         {
             new CheckpointRows(1, firstChangeRow: StoreFormat.ChangeRowsMax - 3).Write(transaction, empty, 0);
             var header = new WireWriter();
-            StoreFormat.Write(header, new StoreHeader(Metadata, Guid.Empty, 1, transaction.Sum, StoreFormat.VersionWithoutRedo));
+            StoreFormat.Write(header, new StoreHeader(Metadata, Guid.Empty, 1, transaction.Sum, StoreFormat.Version));
             transaction.Replace(StoreFormat.HeaderKey, 0, header);
         });
         Restart();
@@ -171,7 +171,7 @@ public sealed class ChangeRowTests
         Assert.Equal(DigestOf(_table), LoadedDigest());
     }
 
-    [Fact(DisplayName = "D1: a store of format 1 gets format 4 with its first commit, which deletes the slices of each written part")]
+    [Fact(DisplayName = "D1: a store of format 1 gets format 5 with its first commit, which deletes the slices of each written part")]
     public void Slices()
     {
         Fill(500);
@@ -183,7 +183,7 @@ public sealed class ChangeRowTests
         _disk.IsFull = false;
         Commit();
 
-        Assert.Equal((4, DigestOf(_table)), (_disk.Rows[StoreFormat.HeaderKey][0], LoadedDigest()));
+        Assert.Equal((5, DigestOf(_table)), (_disk.Rows[StoreFormat.HeaderKey][0], LoadedDigest()));
         Assert.DoesNotContain(_disk.Rows.Keys, key => StoreFormat.PlaceOf(key).Kind == RowKind.Slice);
     }
 

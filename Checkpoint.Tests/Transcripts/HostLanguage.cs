@@ -45,7 +45,6 @@ namespace Checkpoint.Tests.Transcripts;
 ///   replicas idle                before the hosts start: after 100 ms without use, instead of never
 ///   journal in a server          before the hosts start            journal loses 2          its newest rows
 ///   stores fsync                 before the hosts start: each has a store, and saves every checkpoint at that level (or background)
-///   stores unset [except x]      the same with no level, and a pattern for the level memory      levels: those of each host's replicas
 ///   disk a hangs                 no commit of its store ends       disk a works             disk a wiped: under its running host
 ///   commits of a hang            but its redo log takes appends    commits of a work
 ///   disk a commits               how many its store has made       disk a changes: how many change rows it has
@@ -145,12 +144,6 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
                 break;
             case ["slow", var name, "by", var percent]:
                 _hosts.Running(name).Slow = (_hosts.Time, Number(percent));
-                break;
-            case ["stores", "unset", .. var except]:
-                _hosts.UseUnsetLevel(except.Skip(1));
-                break;
-            case ["levels"]:
-                _said.AddRange(_hosts.Alive.Select(host => $"{host}: {LevelsOf(host)}"));
                 break;
             case ["stores", var level]:
                 _hosts.UseStores(Enum.Parse<SaveLevel>(level, ignoreCase: true));
@@ -379,9 +372,6 @@ internal sealed partial class HostLanguage : ITranscriptLanguage
             .Select(pair => $"{pair.Key}{(pair.Replica!.Orderer is null ? "" : ", which it orders,")} at {pair.Replica.Mark}{ContentOf(pair.Replica)}");
         return string.Join("; ", checkpoints.DefaultIfEmpty("nothing"));
     }
-
-    private string LevelsOf(TranscriptHost host) => string.Join(
-        ", ", _checkpoints.Select(pair => $"{pair.Key} {host.Machine.Replicas.Peek(pair.Value)?.State.Level.ToString() ?? "absent"}"));
 
     private static string ContentOf(Replica replica)
     {

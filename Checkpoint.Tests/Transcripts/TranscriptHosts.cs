@@ -121,12 +121,6 @@ internal sealed class TranscriptHosts
     /// <summary>Hosts that start from now on save every checkpoint at that level.</summary>
     public void UseStores(SaveLevel level) => _options = _options with { Levels = new(level, []) };
 
-    /// <summary>Hosts that start from now on name no level, except memory for these checkpoints.</summary>
-    public void UseUnsetLevel(IEnumerable<string> inMemory) => _options = _options with
-    {
-        Levels = new(SaveLevel.Background, [.. inMemory.Select(name => (SaveLevel.Memory, name))]) { IsUnset = true },
-    };
-
     public TranscriptDisk DiskOf(string name) => _disks.TryGetValue(name, out var disk) ? disk : _disks[name] = new(name);
 
     /// <summary>A failover of the database: the newest rows are gone.</summary>

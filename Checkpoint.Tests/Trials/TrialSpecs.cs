@@ -190,7 +190,7 @@ public sealed class NetworkTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
 [Trait("Category", "Long")]
 public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(output)
 {
-    private const string Upgraded = "(?s)upgrade node3: .*0.9 has imported.*downgrade node3: .*raise: .*0.9 is refused.*nothing lost";
+    private const string Upgraded = "(?s)upgrade node3: .*0.10 has imported.*downgrade node3: .*raise: .*0.10 is refused.*nothing lost";
 
     [Fact(DisplayName = "run.sh restarts restarts each host under load")]
     [Trait("Category", "Release")]
@@ -205,15 +205,15 @@ public sealed class RestartTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Trait("Runs", "Alone")] // It judges how long actors wait.
     public Task Deployments() => RunAsync("run.sh deployment --shards 200 --rounds 1", "ok: 0 acknowledged changes are lost");
 
-    [NeedsFact(History, DisplayName = "run.sh leases finds no two owners after a restart of all hosts, and beside the package of 0.9")]
+    [NeedsFact(History, DisplayName = "run.sh leases finds no two owners after a restart of all hosts, and beside the package of 0.10")]
     [Trait("Category", "Release")]
     public Task Leases() => RunAsync(
         "run.sh leases --cases restart,previous",
-        "ok: the owner reconnects(?s:.*)ok: an owner with 0.9 takes its lease back(?s:.*)ok: an owner beside 0.9 releases",
+        "ok: the owner reconnects(?s:.*)ok: an owner with 0.10 takes its lease back(?s:.*)ok: an owner beside 0.10 releases",
         "--set checkpoint.replication.detection=20s");
 
     // The machine may be noisy, so these allow any gap that a client survives.
-    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of 0.9 one by one, takes them back, and raises the protocol")]
+    [NeedsFact(History, DisplayName = "run.sh upgrade upgrades hosts of 0.10 one by one, takes them back, and raises the protocol")]
     public Task Upgrade() => RunAsync("run.sh upgrade --gap 10000 --lease 10000", Upgraded, hostOptions: "");
 
     [NeedsFact(History, "etcd", "openssl", DisplayName = "run.sh upgrade does the same with etcd and TLS")]
@@ -232,18 +232,18 @@ public sealed class CarrierTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
     [Fact(DisplayName = "run.sh carrier finds the standby's copy right after each event, with a host on each node and with relays")]
     public Task Carrier() => RunAsync(Small, "\n22 events, 0 faults");
 
-    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with the C library of 0.9")]
+    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with the C library of 0.10")]
     [Trait("Category", "Release")]
     public Task Old_library() => RunAsync(
         $"{Small} --layouts relays --old-library "
         + "--events burst,sigstop,busy,rolling-restart,standby-relay,active-relay,stop-all,kill-standby,kill-active",
         "\n10 events, 0 faults");
 
-    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with a host of 0.9 on each node")]
+    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with a host of 0.10 on each node")]
     public Task Old_hosts() => RunAsync(
         $"{Small} --layouts hosts --old-hosts --lease 20000 --events burst,sigstop,busy,kill-standby,takeover", "\n6 events, 0 faults");
 
-    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with hosts and relays of 0.9")]
+    [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with hosts and relays of 0.10")]
     [Trait("Category", "Release")]
     public Task Old_relays() => RunAsync(
         $"{Small} --layouts relays --old-hosts --lease 20000 --events sigstop,standby-relay,active-relay", "\n4 events, 0 faults");

@@ -1,4 +1,3 @@
-using Checkpoint.Protocol;
 using Checkpoint.Tests.Cli;
 using Checkpoint.Tests.Compatibility;
 using Checkpoint.Tests.Processes;
@@ -12,8 +11,6 @@ namespace Checkpoint.Tests.Upgrades;
 [Trait("Category", "Long")]
 public sealed class DefaultStoreSpecs : IAsyncLifetime
 {
-    private const string Background = "checkpoint.store.level=background";
-
     private readonly HostCluster _cluster = HostCluster.Of(2);
 
     public DefaultStoreSpecs() => _cluster.Level = [];
@@ -37,7 +34,7 @@ public sealed class DefaultStoreSpecs : IAsyncLifetime
         await _cluster.AssertSavedAsync(0, "kept");
     }
 
-    [NeedsFact(History, DisplayName = "Hosts of 0.9 without stores are upgraded in turn, and after the upgrade a stop loses nothing")]
+    [NeedsFact(History, DisplayName = "Hosts of 0.10 are upgraded in turn, go back, and after the upgrade a stop loses nothing")]
     public async Task Upgrade()
     {
         await StartOldAsync(0);
@@ -59,31 +56,10 @@ public sealed class DefaultStoreSpecs : IAsyncLifetime
         await _cluster.AssertSavedAsync(0, "old", "mixed");
     }
 
-    [NeedsFact(History, DisplayName = "A store of 0.9 stays in use without its setting, and one that 0.9 ignored is kept aside")]
-    [Trait("Category", "Release")]
-    public async Task Earlier_store()
-    {
-        var host = await StartOldAsync(0, Background);
-        await _cluster.SaveAsync(0, "saved");
-        await host.StopAsync();
-        host = await _cluster.RunAsync(0);
-        await _cluster.AssertSavedAsync(0, "saved");
-        await host.StopAsync();
-        await (await StartOldAsync(0)).StopAsync();
-
-        await _cluster.RunAsync(0);
-        await RunAsync(0, "upgrade");
-
-        var aside = Assert.Single(Directory.GetDirectories(StoreSpecs.StoreOf(_cluster, 0)));
-        using var store = Checkpoint.Host.Store.StoreDirectory.Read(aside, new(), isReadOnly: true);
-        Assert.Contains(store.Contents!.Checkpoints, checkpoint => checkpoint.State.Name.Equals(new CheckpointName("safCkpt=saved")));
-        store.Contents.Release();
-    }
-
-    private async Task<HostUnderTest> StartOldAsync(int index, params string[] settings)
+    private async Task<HostUnderTest> StartOldAsync(int index)
     {
         _cluster.Program = (await LastBuild.GetAsync()).Host;
-        var host = await _cluster.RunAsync(index, settings);
+        var host = await _cluster.RunAsync(index);
         _cluster.Program = null;
         return host;
     }

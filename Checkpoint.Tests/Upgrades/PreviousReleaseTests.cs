@@ -21,7 +21,7 @@ public sealed class PreviousReleaseTests
 
         foreach (var (kind, seed) in Enum.GetValues<ScheduleKind>().SelectMany(_ => seeds, (kind, seed) => (kind, seed)))
         {
-            var profile = SimProfile.Of(kind, seed) with { FirstProtocol = 11, Upgrades = false };
+            var profile = SimProfile.Of(kind, seed) with { FirstProtocol = HostProtocol.Oldest, Upgrades = false };
             ISchedule schedule = profile.Disks ? new DiskSchedule(seed, profile) : new SimSchedule(seed, profile);
             schedule.World.Sent = message =>
             {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts the PostgreSQL of compose.yaml. Its image applies the password only to an empty volume, and one of 0.9 trusts every client.
+# Starts the PostgreSQL of compose.yaml. Its image applies the password only to an empty volume, and a volume from 0.9 trusts all.
 set -eu
 if [ -s "$PGDATA/PG_VERSION" ]; then
   password=$(cat "$POSTGRES_PASSWORD_FILE")

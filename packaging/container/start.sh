@@ -58,7 +58,6 @@ pass_on CHECKPOINT_REDIS_KEY key
 pass_on CHECKPOINT_REDIS_PLAIN_TCP plain-tcp
 pass_on CHECKPOINT_REDIS_ANNOUNCE announce
 
-# Compose and the chart use this variable and not the key, which an image of 0.9 would refuse.
 if [ -n "${CHECKPOINT_HTTP_READERS-}" ]; then
   readers=${CHECKPOINT_HTTP_READERS// /}
   settings+=("--set=checkpoint.http.readers=[\"${readers//,/\",\"}\"]")

@@ -4,7 +4,7 @@
 set -euo pipefail
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
 
-commit=8bb1e7a2 # This is release 0.9.
+commit=41a6b612 # This is release 0.10.
 
 fail() {
   echo "last-release.sh: $*" >&2

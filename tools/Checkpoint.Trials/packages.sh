@@ -14,7 +14,7 @@ folder=.run/debian packages="" keep="" texts="folder packages"
 read_options "" keep "$@"
 . tools/Checkpoint.Trials/lib/debian.bash
 
-release=0.9 commit=8bb1e7a2
+release=0.10 commit=41a6b612
 
 build_release() { # commit
   local output=.build/revisions/$1-packages sources

@@ -18,12 +18,6 @@ internal sealed class MachineContext(HostId self, MachineOptions options, ulong 
 
     public MachineOptions Options { get; } = options;
 
-    /// <summary>As they apply in the newest view that this host knows.</summary>
-    public SaveLevels Levels { get; set; } = options.Levels;
-
-    /// <inheritdoc cref="SaveLevels.IsStoreUnusedIn"/>
-    public bool IsStoreUnused => Options.Levels.IsUnset && !Levels.AnySaved;
-
     /// <summary>From the ordering of an update until it is stable, where somebody waits for that.</summary>
     public Durations Rounds { get; } = new();
 

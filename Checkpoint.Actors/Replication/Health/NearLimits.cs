@@ -31,7 +31,7 @@ internal sealed class NearLimits(MachineContext context, Replicas replicas)
         return table.Count < limit ? table.Count / (double)limit : 0;
     }
 
-    /// <summary>Any entry tells, also in a cache of 0.9. Only a cache that shares the hosts' memory has a mark in its attributes.</summary>
+    /// <summary>Any entry tells. Only a cache that shares the hosts' memory has a mark in its attributes.</summary>
     private static bool IsCache(SectionTable table)
     {
         if (table.Attributes.MaxSectionIdSize < CacheFormat.IdMaxBytes)

@@ -27,8 +27,7 @@ public sealed partial class HostMachine
         return new MirroredList(list.Number, ends, changed?.Except(ends.Keys).ToList());
     }
 
-    private ContentResult? MoveRefusal(Replica replica, ContentOp op) =>
-        Protocol >= ProtocolFor.MovedCheckpoints ? _moved.Refusal(replica, op, _recovery.IsRecovering) : null;
+    private ContentResult? MoveRefusal(Replica replica, ContentOp op) => _moved.Refusal(replica, op, _recovery.IsRecovering);
 
     /// <summary>The cluster's own record of a promotion outlasts whatever the mirror reports later.</summary>
     private List<MirrorReport> MirrorReports()

@@ -63,11 +63,7 @@ public sealed partial class HostMachine
         };
     }
 
-    private bool IsComplete(StoreMetadata? store) =>
-        store is null || _keeper.Current is { RequiredStores.IsEmpty: true } || store.CompleteInView >= _keeper.Number;
-
-    private HostId? FindUnsaved() =>
-        _keeper.Current!.Hosts.FirstOrDefault(host => !IsComplete(host == _context.Self ? _loaded.Metadata : _heartbeats.Of(host).Store));
+    private bool IsComplete(StoreMetadata? store) => store is null || store.CompleteInView >= _keeper.Number;
 
     /// <summary>Between two steps. The number of other hosts that have every committed update of these checkpoints.</summary>
     internal int CopiesOf(IEnumerable<CheckpointName> names)

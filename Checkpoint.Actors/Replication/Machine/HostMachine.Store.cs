@@ -25,7 +25,7 @@ public sealed partial class HostMachine
         && !view.Hosts.Any(host => host.Address == _context.Self.Address);
 
     /// <summary>Internal, because the simulation checks it.</summary>
-    internal SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver && !_context.IsStoreUnused
+    internal SessionProtocol.StoreFigures? StoreFigures => _saver is { } saver
         ? new(
             saver.Size.Checkpoints,
             saver.Size.Bytes,
@@ -65,7 +65,7 @@ public sealed partial class HostMachine
         if (_replicas.OfOtherLevel.FirstOrDefault(replica => !replica.State.Unlinked)?.State is not { } state)
             return null;
         var level = state.Level.ToString().ToLowerInvariant();
-        var configured = _context.Levels.Of(state.Name).ToString().ToLowerInvariant();
+        var configured = _context.Options.Levels.Of(state.Name).ToString().ToLowerInvariant();
         var others = _replicas.OfOtherLevel.Count > 1 ? $"; {_replicas.OfOtherLevel.Count} checkpoints differ in all" : "";
         return new(
             Alarm.LevelDiffers,
@@ -74,12 +74,6 @@ public sealed partial class HostMachine
                 + "stop the checkpoint's programs, and run 'checkpoint export FILE NAME' and 'checkpoint import FILE --replace'",
             []);
     }
-
-    /// <summary>The view that turns the stores on must list them all. But a host of 0.9 would wait for an unused one to fill.</summary>
-    private StoreMetadata? StoreToTell(HostId host) =>
-        !_context.IsStoreUnused || _keeper.Releases.GetValueOrDefault(host)?.Speaks(ProtocolFor.DefaultStores) == true
-            ? _loaded.Metadata
-            : null;
 
     private bool IsOwn(RequiredStore store) => store.StoreId == _loaded.Metadata?.Id;
 
@@ -124,8 +118,7 @@ public sealed partial class HostMachine
 
     private void OnStoreStarted(Saver saver)
     {
-        if (!_context.IsStoreUnused)
-            saver.OnStarted();
+        saver.OnStarted();
         if (StoreMissing() is { } alarm)
             _context.Log(MachineOutput.LogLevel.Warning, $"{alarm.What}: {alarm.Advice}");
         else

@@ -106,13 +106,13 @@ public sealed partial class HostMachine
         _expirations = new Expirations(_context, _replicas);
         _drain = new Drain(_context, _keeper, _heartbeats, _replicas, _repeats, _controls, _recovery) { IsStuck = IsDrainStuck };
         _claims = new PrimaryClaims(_context, _keeper, _replicas, _recovery, _requests, _controls, _drain);
-        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery) { FindUnsaved = FindUnsaved };
+        _upgrade = new ProtocolUpgrade(_context, _keeper, _proposer, _journal, _recovery);
         _notes = new EntityNotes(_context, _replicas);
         _slowLinks = new SlowLinks(_context, _heartbeats, _delays);
         _stuck = new StuckCommits(_context, _keeper, _replicas, _barriers, _delays);
         _verdicts = new SlowVerdicts(_context, _keeper, _heartbeats, _delays, host => ReportOf(host).Readiness);
         _leave = new SlowLeave(_context, _keeper, LastReplicasHere);
-        _probation = new Probation(_context, _keeper, _heartbeats, () => _context.IsStoreUnused || (_saver?.TestWrite() ?? true));
+        _probation = new Probation(_context, _keeper, _heartbeats, () => _saver?.TestWrite() ?? true);
         _probationPeers = new ProbationPeers(_context, _keeper, _heartbeats, _recovery, _delays);
         _credentials = new CredentialAlarms(_context);
         _alarmLog = new AlarmLog(
@@ -523,7 +523,7 @@ public sealed partial class HostMachine
             _quota.ReceivedFrom(host))
         {
             LacksShard = !_hasShard,
-            Store = StoreToTell(host),
+            Store = _loaded.Metadata,
             IsStoreFailing = _saver?.Failure is not null,
         });
     }

@@ -7,7 +7,7 @@ namespace Checkpoint.Actors.Replication;
 /// Raises the cluster's protocol with a view of the same hosts. A host that joins meanwhile needs the same view number, so the journal
 /// decides that race.
 /// <code>
-///   requested --the view is settled--> proposed --a view of the new protocol has started--> raised --all stores are complete--> OK
+///   requested --the view is settled--> proposed --a view of the new protocol has started--> OK
 ///       ^---------------------------------'--another view took the number
 /// </code>
 /// </summary>
@@ -18,9 +18,6 @@ internal sealed class ProtocolUpgrade(
 
     /// <summary>The number of the last view that was proposed. The journal may accept it for as long as that number is free.</summary>
     private long _proposed;
-
-    /// <summary>A host of the view whose store lacks content, or null. The raise may have turned that store on.</summary>
-    public required Func<HostId?> FindUnsaved { get; init; }
 
     public bool IsOn => _request is not null;
 
@@ -37,11 +34,9 @@ internal sealed class ProtocolUpgrade(
         if (_request is not { Command.Deadline: var deadline })
             return;
         if (keeper.Current?.Protocol == HostProtocol.Version && recovery.IsStarted)
-            AwaitStores(deadline);
+            Answer(AisStatus.Ok, null);
         else if (!MayBeApplied && keeper.Up.FirstOrDefault(IsTooOld) is { } old)
             Answer(AisStatus.BadOperation, $"the host at {old.Address} still runs release {keeper.Releases[old].Version}");
-        else if (!MayBeApplied && recovery.IsAllStarted() && keeper.RequiredStores.FindMix(keeper.Current!) is { } mix)
-            Answer(AisStatus.NotSupported, $"{mix}. Give all hosts the same checkpoint.store.level, restart them in turn, and try again");
         else if (context.Now >= deadline)
             End(journal.IsAway ? "the journal is unavailable" : "a host is joining, leaving or silent, or a store is missing");
         else if (proposer.IsContent && !journal.IsAway && recovery.IsAllStarted() && !recovery.IsRecovering)
@@ -58,18 +53,10 @@ internal sealed class ProtocolUpgrade(
 
     private bool IsTooOld(HostId host) => !keeper.Releases[host].Speaks(HostProtocol.Version);
 
-    private void AwaitStores(long deadline)
-    {
-        if (FindUnsaved() is not { } host)
-            Answer(AisStatus.Ok, null);
-        else if (context.Now >= deadline)
-            End($"the cluster uses protocol {HostProtocol.Version}, but the store of {host.Address} does not have all content yet");
-    }
-
     private void Propose(View row)
     {
         _proposed = row.Number;
-        journal.Append(keeper.WithStores(row));
+        journal.Append(row);
     }
 
     private void Answer(AisStatus status, string? reason)

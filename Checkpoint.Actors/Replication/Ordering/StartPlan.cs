@@ -42,11 +42,6 @@ internal static class StartPlan
     /// <summary>The longest log of a full host wins and is rolled forward, never back. Null when it ends in the deletion, or no AIS replica is left.</summary>
     private static StartItem? Item(View view, List<Copy> full)
     {
-        var level = SaveLevel.Memory;
-        foreach (var copy in full)
-            if (copy.Log.State.Level > level)
-                level = copy.Log.State.Level; // Hosts report different levels only while an upgrade raises them.
-
         // A host that set its copy aside lost the content. While another one has it that copy does not count, and is filled anew; when none
         // has it the checkpoint is set aside, and lives on without content until it is deleted.
         var holders = full.Select(copy => copy.Host).ToHashSet();
@@ -64,7 +59,7 @@ internal static class StartPlan
         if (winner.Log.IsDeleted)
             return null;
 
-        var state = winner.Log.State with { Level = level };
+        var state = winner.Log.State;
 
         // Copies on hosts that never opened it do not count, or data would outlive its last replica.
         if (state.EndsWithItsHosts() && !state.Replicas.Any(holders.Contains))

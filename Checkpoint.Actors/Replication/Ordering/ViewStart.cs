@@ -15,7 +15,6 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
 {
     private readonly Dictionary<HostId, HostMessage.Logs> _logs = [];
     private readonly Takeover _takeover = new(context, keeper, heartbeats);
-    private readonly LevelRaise _raise = new(context, replicas);
 
     /// <summary>The START as each other host gets it; null until this host, as the first of the view, has made it.</summary>
     private Dictionary<HostId, HostMessage.Start>? _starts;
@@ -44,7 +43,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         ? !IsRecovering && (replicas.IsFullForAll() || !replicas.All.Any(replica => replica is { IsSaved: true, IsFull: false }))
         : _wasWhole;
 
-    private bool HasStore => loaded.Metadata is not null && !context.IsStoreUnused;
+    private bool HasStore => loaded.Metadata is not null;
 
     /// <summary>Told after START has been carried out here.</summary>
     public Action<HostMessage.Start> Started { get; set; } = _ => { };
@@ -75,7 +74,6 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
         _logs.Clear();
         (_starts, replicas.Serving) = (null, null);
         fills.OnAdopted();
-        _raise.OnAdopted(view);
         var wantsInventory = HasStore && !_wasWhole;
         _question = new(view.Number, wantsInventory || view.Hosts.Length > IdleItem.HostsMax ? IdleForm.Summaries : IdleForm.Digest) { WantsInventory = wantsInventory };
         _askAt = _tellAt = _answered.Until = long.MinValue;
@@ -253,7 +251,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
                 idle.Add(new IdleLog(replica.Id, replica.Mark));
             else if (replica.IsFull)
                 summaries.Add(new LogSummary(
-                    _raise.StateOf(replica),
+                    replica.State,
                     true,
                     replica.Log.End,
                     replica.Mark,
@@ -289,7 +287,6 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             CarryOut(view, item);
 
         IsStarted = true;
-        _raise.OnStarted(view);
         keeper.EvictedLeases.OnStarted(view);
         WasFullForAll = replicas.IsFullForAll();
         items.RemoveAll(item => item.State.Incarnation == JournalCheckpoint.Id);
@@ -313,10 +310,7 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
             replicas.Empty(replica); // Partial fills are thrown away at each change of view, and so is a copy without content when another has it.
         }
 
-        var wasSaved = replica.IsSaved;
         replica.State = replicas.Shared(item.State);
-        if (replica.IsSaved && !wasSaved)
-            replicas.OnLevelRaised(replica);
         if (isFull && item.LogEnd == RestorePlan.FirstSequence(view))
             replicas.Restore(replica, item.State.RestoredAt == 0 ? null : loaded.Take(replica.Id), item.LogEnd);
         replica.OrdererHost = item.Orderer;

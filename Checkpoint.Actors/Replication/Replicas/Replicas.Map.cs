@@ -20,15 +20,6 @@ internal sealed partial class Replicas
         saver.OnChanged(replica);
     }
 
-    /// <summary>A replica of the level memory is saved from now on. Its first write batch has all its parts.</summary>
-    public void OnLevelRaised(Replica replica)
-    {
-        _mapDueAt.Remove(replica); // The map would take changes that the store needs.
-        OfOtherLevel.Remove(replica);
-        CheckLevel(replica);
-        Saver?.OnChanged(replica);
-    }
-
     /// <summary>Called at each heartbeat. A table in the middle of an update is passed on once that update is applied.</summary>
     public void TellMap()
     {
@@ -47,7 +38,7 @@ internal sealed partial class Replicas
 
     private void CheckLevel(Replica replica)
     {
-        if (!replica.IsJournal && replica.State.Level != context.Levels.Of(replica.Name))
+        if (!replica.IsJournal && replica.State.Level != context.Options.Levels.Of(replica.Name))
             OfOtherLevel.Add(replica);
     }
 

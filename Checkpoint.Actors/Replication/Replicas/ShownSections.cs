@@ -31,7 +31,6 @@ public sealed class ShownSections
     {
         (_memory, _hashes, _sequences, _turns) = (memory, new ulong[slots], new uint[slots], new byte[slots / ShownLayout.Ways]);
         memory.Write(ShownLayout.SlotsAt, (uint)slots);
-        memory.Write(ShownLayout.HasBootTimesAt, 1u);
         memory.Write(ShownLayout.EpochAt, _epoch);
         memory.Write(ShownLayout.MagicAt, ShownLayout.Magic);
     }

@@ -260,7 +260,7 @@ internal sealed class Controls(
             return true;
         }
 
-        state = state with { Level = context.Levels.Of(state.Name) };
+        state = state with { Level = context.Options.Levels.Of(state.Name) };
         if (!usesReserve && quota.WithoutDisk(state.Level) is { } failing)
         {
             control.Answer(new(AisStatus.NoResources, failing));

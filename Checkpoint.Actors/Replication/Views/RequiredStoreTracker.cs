@@ -25,14 +25,6 @@ internal sealed class RequiredStoreTracker(HostId self, Heartbeats heartbeats)
     public void OnRow(View row) =>
         _givenUp.RemoveWhere(store => !row.RequiredStores.Any(required => required.StoreId == store && !row.Contains(required.Host)));
 
-    /// <summary>Hosts with an unset level and with the level memory agree only as long as the cluster has the protocol of 0.9.</summary>
-    /// <returns>Null if all hosts of the view have a store, or none has.</returns>
-    public string? FindMix(View view)
-    {
-        var hosts = view.Hosts.ToLookup(host => (host == self ? Own() : heartbeats.Of(host).Store) is not null);
-        return hosts.Count > 1 ? $"{hosts[true].First().Address} would get a store, and {hosts[false].First().Address} would not" : null;
-    }
-
     public ImmutableArray<RequiredStore> Next(View? latest, IReadOnlyList<HostId> hosts, long number)
     {
         if (Own() is null)

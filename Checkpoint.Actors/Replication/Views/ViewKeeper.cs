@@ -162,7 +162,6 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
         if (row.Protocol > Latest?.Protocol)
             context.Log(MachineOutput.LogLevel.Info, $"The cluster now uses host protocol {row.Protocol}, instead of {Latest.Protocol}.");
         Latest = row;
-        context.Levels = context.Options.Levels.In(row);
         History.Add(row);
         RequiredStores.OnRow(row);
         Mattering = [.. row.Hosts.Union(row.Previous)];
@@ -324,7 +323,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     public View NextRow(IReadOnlyList<HostId> hosts, long number)
     {
         var previous = Latest?.Hosts ?? [];
-        var row = new View(
+        return new View(
             number,
             [.. hosts],
             [.. hosts.Select(host => Latest?.IndexOf(host) is { } index and >= 0 ? Latest!.Since[index] : number)],
@@ -335,14 +334,7 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
             Cluster = Latest is { } before && before.Cluster != Guid.Empty ? before.Cluster : context.NewIdentity(),
             Protocol = Math.Max(Latest?.Protocol ?? context.Options.FirstProtocol, context.Options.OldestProtocol),
             GossipEviction = hosts.Count < GossipEviction?.HostsBefore ? GossipEviction : null,
+            RequiredStores = RequiredStores.Next(Latest, hosts, number),
         };
-        return WithStores(row);
-    }
-
-    /// <summary>Adds the required stores to a row that is to follow the newest one. They depend on its protocol.</summary>
-    public View WithStores(View row)
-    {
-        var isUnused = context.Options.Levels.IsStoreUnusedIn(row with { RequiredStores = Latest?.RequiredStores ?? [] });
-        return row with { RequiredStores = isUnused ? [] : RequiredStores.Next(Latest, row.Hosts, row.Number) };
     }
 }

@@ -66,7 +66,7 @@ public sealed class HelloRulesTests
         Assert.Null(HelloRules.Warning(mine, mine));
     }
 
-    [Fact(DisplayName = "Every hello states protocol 4, because 0.9 refuses any other")]
+    [Fact(DisplayName = "Every hello states protocol 4, because 0.10 refuses any other")]
     public void Protocol()
     {
         var limits = HostConfiguration.From(NodeText.Parse(NodeText.Right)).Node.ComparedLimits();

@@ -30,49 +30,38 @@ public sealed class PeerMessageTests
         Refusals = [new("u", "c", 1, 2, "r")],
         Alarms = [new("k", "s", "t")],
         Views = [new(1, 2, IsComplete: true, "r")],
+        Details = new(9, [new("k", "s", "t")]),
     };
 
-    /// <summary>Each message, the hello that a host of 0.9 sends for it before its first view, and the bytes behind its sender.</summary>
-    private static readonly (PeerMessage Message, HostHello? Hello, byte Kind, string Fields)[] Samples =
+    /// <summary>Each message, its kind, and the bytes behind its sender.</summary>
+    private static readonly (PeerMessage Message, byte Kind, string Fields)[] Samples =
     [
-        (new Query(A, "n"), Hello(false, "n"), 2, "010000006E"),
-        (new MissingReport(A, "n", [], []), Hello(true, "n"), 3, "010000006E000000000000000000"),
+        (new Query(A, "n"), 2, "010000006E"),
+        (new MissingReport(A, "n", [], []), 3, "010000006E000000000000000000"),
         (
             new MissingReport(A, "n", [new("x y", B, 5, HasLeft: true)], [A]) { IsLeaving = true },
-            Hello(true, "n", new("missing", "b:2 -8 5 True x y"), new("forgotten", "a:1 7"), new("leaving", "")),
             3,
             "010000006E010000000300000078207903000000623A32F8FFFFFFFFFFFFFF0500000000000000010100000003000000613A31070000000000000001"),
-        (new DrainIfSafe(A, "n"), Hello(false, "n", new HostLimit("drain if safe", "")), 4, "010000006E"),
-        (new DrainRefused(A, "n", "r"), Hello(true, "n", new HostLimit("drain refused", "r")), 5, "010000006E0100000072"),
-        (new Fence(A, ulong.MaxValue), Hello(false, "", new HostLimit("fence", "18446744073709551615")), 6, "FFFFFFFFFFFFFFFF"),
-        (new FenceConfirmed(A, 9), Hello(true, "", new HostLimit("fence", "9")), 7, "0900000000000000"),
-        (new Reattached(A, "k"), Hello(true, "", new HostLimit("reattached", "k")), 8, "010000006B"),
-        (new MemberFacts(A, true, "n", "", 3), Hello(true, "n", new("address", ""), new("boot-time", "3")), 9, "01010000006E000000000300000000000000"),
-        (new Yielding(A, "n", "r"), Hello(true, "n", new HostLimit("gives way to", "r")), 10, "010000006E0100000072"),
-        (new CloseUnused(A, new("c")), null, 11, "010063"),
+        (new DrainIfSafe(A, "n"), 4, "010000006E"),
+        (new DrainRefused(A, "n", "r"), 5, "010000006E0100000072"),
+        (new Fence(A, ulong.MaxValue), 6, "FFFFFFFFFFFFFFFF"),
+        (new FenceConfirmed(A, 9), 7, "0900000000000000"),
+        (new Reattached(A, "k"), 8, "010000006B"),
+        (new MemberFacts(A, true, "n", "", 3), 9, "01010000006E000000000300000000000000"),
+        (new Yielding(A, "n", "r"), 10, "010000006E0100000072"),
+        (new CloseUnused(A, new("c")), 11, "010063"),
         (
             new Subscribers(A, B, 2, true, [new(new("c"), "\u00ff", IsPattern: true, 3)]),
-            null,
             12,
             "03000000623A32F8FFFFFFFFFFFFFF0200000000000000010100000001006301000000FF0103000000"),
-        (new SubscribersConfirmed(A, B, 2), null, 13, "03000000623A32F8FFFFFFFFFFFFFF0200000000000000"),
-        (new TurnWanted(A, new("c"), new("k"), 3), null, 14, "01006301006B03000000"),
-        (new SummaryQuery(A, WantsDetails: false), null, 15, ""),
-        (new Summary(A, Figures), null, 16, FiguresBytes),
-        (new SummaryQuery(A, WantsDetails: true), null, 17, ""),
-        (
-            new Summary(A, Figures with { Details = new(9, [new("k", "s", "t")]) }),
-            null,
-            18,
-            $"{FiguresBytes}090000000000000001000000010000006B0101000000730100000074"),
+        (new SubscribersConfirmed(A, B, 2), 13, "03000000623A32F8FFFFFFFFFFFFFF0200000000000000"),
+        (new TurnWanted(A, new("c"), new("k"), 3), 14, "01006301006B03000000"),
+        (new SummaryQuery(A), 17, ""),
+        (new Summary(A, Figures), 18, $"{FiguresBytes}090000000000000001000000010000006B0101000000730100000074"),
     ];
 
     [Fact(DisplayName = "Every kind of message has a sample")]
     public void Complete() => Assert.Equal(typeof(PeerMessage).GetNestedTypes().ToHashSet(), [.. Samples.Select(sample => sample.Message.GetType())]);
-
-    [Fact(DisplayName = "Each message is also read from the hello that a host of 0.9 sends for it before its first view")]
-    public void As_hellos() => Assert.All(
-        Samples.Where(sample => sample.Hello is not null), sample => AssertReads(sample.Message, HostHelloCodec.Encode(sample.Hello!)));
 
     [Fact(DisplayName = "Each message has bytes of its own, and none is read from a part of them")]
     public void Typed() => Assert.All(Samples, sample =>

@@ -32,7 +32,7 @@ public abstract record ContentOp
     /// </summary>
     /// <param name="Changes">
     /// Each creates, sets, patches or deletes a section, or sets its expiration time. A caller's creation of an ephemeral section is a
-    /// <see cref="Set"/> that makes the section ephemeral if it is new, and needs <see cref="ProtocolFor.Standbys"/>.
+    /// <see cref="Set"/> that makes the section ephemeral if it is new.
     /// </param>
     public sealed record Transaction(IReadOnlyList<SectionCondition> Conditions, IReadOnlyList<ContentOp> Changes) : ContentOp
     {

@@ -37,8 +37,7 @@ public sealed record HostSummary
 
     public IReadOnlyList<ViewChange> Views { get; init; } = [];
 
-    /// <summary>Null if the question has not asked for them.</summary>
-    public HostDetails? Details { get; init; }
+    public HostDetails Details { get; init; } = new(0, []);
 }
 
 /// <param name="ProcessBytes">The resident memory of the host's process.</param>

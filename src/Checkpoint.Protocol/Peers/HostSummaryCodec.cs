@@ -22,13 +22,11 @@ internal static class HostSummaryCodec
         RedisReportCodec.Write(to, new SessionProtocol.RedisRefusals(summary.Refusals));
         to.List(summary.Alarms, WriteAlarm);
         to.List(summary.Views, WriteView);
-        if (summary.Details is not { } details)
-            return;
-        to.I64(details.ProcessBytes);
-        to.List(details.PrivateAlarms, WriteAlarm);
+        to.I64(summary.Details.ProcessBytes);
+        to.List(summary.Details.PrivateAlarms, WriteAlarm);
     }
 
-    public static HostSummary Read(ref WireReader from, bool hasDetails) => new()
+    public static HostSummary Read(ref WireReader from) => new()
     {
         Time = from.I64(),
         WhyNotReady = from.OptionalText(),
@@ -43,7 +41,7 @@ internal static class HostSummaryCodec
         Refusals = RedisReportCodec.ReadRefusals(ref from).Rows,
         Alarms = from.List(AlarmMinBytes, ReadAlarm),
         Views = from.List(ViewMinBytes, static (ref from) => new ViewChange(from.I64(), from.I64(), from.Bool(), from.Text())),
-        Details = hasDetails ? new(from.I64(), from.List(AlarmMinBytes, ReadAlarm)) : null,
+        Details = new(from.I64(), from.List(AlarmMinBytes, ReadAlarm)),
     };
 
     private static AlarmSummary ReadAlarm(ref WireReader from) => new(from.Text(), from.OptionalText(), from.Text());

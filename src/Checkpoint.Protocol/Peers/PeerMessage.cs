@@ -57,7 +57,7 @@ public abstract record PeerMessage(HostId Sender)
     public sealed record TurnWanted(HostId Sender, CheckpointName Name, SectionId Key, int Losses) : PeerMessage(Sender);
 
     /// <summary>The sender's live page is open. It is answered by <see cref="Summary"/>.</summary>
-    public sealed record SummaryQuery(HostId Sender, bool WantsDetails) : PeerMessage(Sender);
+    public sealed record SummaryQuery(HostId Sender) : PeerMessage(Sender);
 
     public sealed record Summary(HostId Sender, HostSummary Figures) : PeerMessage(Sender);
 }

@@ -10,7 +10,7 @@ public static class PeerMessageCodec
 {
     private const int CountMinBytes = 11;
 
-    /// <summary>A hello begins with 1.</summary>
+    /// <summary>A hello begins with 1. Protocols below 11 had the kinds 15 and 16.</summary>
     private enum Kind : byte
     {
         Query = 2,
@@ -26,10 +26,8 @@ public static class PeerMessageCodec
         Subscribers = 12,
         SubscribersConfirmed = 13,
         TurnWanted = 14,
-        SummaryQuery = 15,
-        Summary = 16,
-        DetailedSummaryQuery = 17,
-        DetailedSummary = 18,
+        SummaryQuery = 17,
+        Summary = 18,
     }
 
     public static byte[] Encode(PeerMessage message)
@@ -39,16 +37,12 @@ public static class PeerMessageCodec
         return to.ToArray();
     }
 
-    /// <summary>It also reads the hellos that a host of 0.9 sends for these messages until it has adopted a view.</summary>
-    /// <returns>A <see cref="PeerMessage"/>, or a <see cref="HostHello"/> that stands for none.</returns>
+    /// <returns>A <see cref="PeerMessage"/> or a <see cref="HostHello"/>.</returns>
     /// <exception cref="WireFormatException">The bytes are neither.</exception>
     public static object Decode(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.Span is [HostHelloCodec.Version, ..])
-        {
-            var hello = HostHelloCodec.Decode(bytes);
-            return HelloKeys.ToMessage(hello) ?? (object)hello;
-        }
+            return HostHelloCodec.Decode(bytes);
 
         var from = new WireReader(bytes);
         var message = Read(ref from);
@@ -113,11 +107,11 @@ public static class PeerMessageCodec
                 to.Section(turn.Key);
                 to.I32(turn.Losses);
                 break;
-            case SummaryQuery query:
-                Begin(query.WantsDetails ? Kind.DetailedSummaryQuery : Kind.SummaryQuery);
+            case SummaryQuery:
+                Begin(Kind.SummaryQuery);
                 break;
             case Summary summary:
-                HostSummaryCodec.Write(Begin(summary.Figures.Details is null ? Kind.Summary : Kind.DetailedSummary), summary.Figures);
+                HostSummaryCodec.Write(Begin(Kind.Summary), summary.Figures);
                 break;
             default:
                 throw new ArgumentException($"{message.GetType().Name} cannot be encoded", nameof(message));
@@ -164,9 +158,8 @@ public static class PeerMessageCodec
             Kind.Subscribers => new Subscribers(sender, from.Host(), from.I64(), from.Bool(), from.List(CountMinBytes, ReadCount)),
             Kind.SubscribersConfirmed => new SubscribersConfirmed(sender, from.Host(), from.I64()),
             Kind.TurnWanted => new TurnWanted(sender, from.Name(), from.Section(), from.I32()),
-            Kind.SummaryQuery or Kind.DetailedSummaryQuery => new SummaryQuery(sender, WantsDetails: kind == Kind.DetailedSummaryQuery),
-            Kind.Summary => new Summary(sender, HostSummaryCodec.Read(ref from, hasDetails: false)),
-            Kind.DetailedSummary => new Summary(sender, HostSummaryCodec.Read(ref from, hasDetails: true)),
+            Kind.SummaryQuery => new SummaryQuery(sender),
+            Kind.Summary => new Summary(sender, HostSummaryCodec.Read(ref from)),
             _ => throw new WireFormatException($"{(byte)kind} is not a kind of message between the actors of hosts"),
         };
     }

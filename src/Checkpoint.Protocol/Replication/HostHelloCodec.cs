@@ -98,9 +98,9 @@ public static class HostHelloCodec
             ? new(shares != 0, view, proposer, hosts, started, yielded != 0)
             : null;
 
-    internal static string? ValueOf(HostHello hello, string key) => hello.Limits.FirstOrDefault(limit => limit.Key == key)?.Value;
+    private static string? ValueOf(HostHello hello, string key) => hello.Limits.FirstOrDefault(limit => limit.Key == key)?.Value;
 
-    internal static long? NumberOf(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+    private static long? NumberOf(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static string Words(params object[] values) =>
         string.Join(' ', values.Select(value => Convert.ToString(value, CultureInfo.InvariantCulture)));

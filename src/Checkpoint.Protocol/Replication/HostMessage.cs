@@ -242,10 +242,10 @@ public abstract record HostMessage(long View)
         /// <summary>Its place among the unanswered changes of its session.</summary>
         internal ChangeWindow? Window { get; init; }
 
-        /// <summary>It is ordered only during this term. This needs <see cref="ProtocolFor.Standbys"/>.</summary>
+        /// <summary>It is ordered only during this term.</summary>
         internal Term? Term { get; init; }
 
-        /// <summary>Its answer is to name its sequence. This needs <see cref="ProtocolFor.Standbys"/>.</summary>
+        /// <summary>Its answer is to name its sequence.</summary>
         internal bool WantsSequence { get; init; }
 
         /// <summary>Its handle has <see cref="OwnOpenFlags.FollowsName"/>.</summary>

@@ -11,10 +11,10 @@ public static class HostProtocol
     public const int Version = 12;
 
     /// <summary>
-    /// The oldest protocol that this release speaks, which is the newest of the last release, 0.9. A stopped cluster is raised to it.
+    /// The oldest protocol that this release speaks, which is the newest of the last release, 0.10. A stopped cluster is raised to it.
     /// </summary>
-    public const int Oldest = 10;
+    public const int Oldest = 11;
 
-    /// <summary>The protocol of the view rows 1 to 3, which name none. Every hello states it, because 0.9 refuses any other.</summary>
+    /// <summary>The protocol of the view rows 1 to 3, which name none. Every hello states it, because 0.10 refuses any other.</summary>
     public const int Implied = 4;
 }

@@ -14,9 +14,6 @@ public static class ShownLayout
     /// <summary>u32: how many slots there are.</summary>
     public const int SlotsAt = 8;
 
-    /// <summary>u32: always 1. Otherwise a library of 0.9 would look for the lease in the bytes 24 to 39, which stay 0.</summary>
-    public const int HasBootTimesAt = 12;
-
     /// <summary>u64: what was shown in an earlier epoch counts no more.</summary>
     public const int EpochAt = 16;
 

@@ -38,7 +38,7 @@ public sealed class SimUpgrades(SimWorld world)
     public int DrawOldestProtocol(HostId host)
     {
         if (!world.Profile.Upgrades || !world.IsFaulty || _protocol == 0 || !world.Random.Chance(0.3))
-            return Math.Min(world.Profile.FirstProtocol, HostProtocol.Oldest);
+            return HostProtocol.Oldest;
         _new.Add(host);
         return HostProtocol.Version;
     }

@@ -4,11 +4,11 @@ namespace Checkpoint.Trials.Upgrades;
 /// <param name="Folder">Its build output.</param>
 internal sealed record EarlierRelease(string Folder)
 {
-    public const string Name = "0.9";
-    public const string Commit = "8bb1e7a2";
+    public const string Name = "0.10";
+    public const string Commit = "41a6b612";
 
     /// <summary>The newest that it speaks.</summary>
-    public const int Protocol = 10;
+    public const int Protocol = 11;
 
     public string[] Host => [$"{Folder}/Checkpoint.Host/release/checkpointd"];
 
