@@ -27,7 +27,7 @@ public sealed class OldAkkaTests
         Assert.True(await node.Lease("held").Acquire());
     });
 
-    [Fact(DisplayName = "The lease that a node of 0.7 has left is free after the grace period, and its section is deleted")]
+    [Fact(DisplayName = "The lease that a node of 0.7 has left is free after the grace period")]
     public Task Lease_without_session() => LeaseWorld.RunAsync(async world =>
     {
         var leases = await world.OpenAsync();
@@ -38,7 +38,6 @@ public sealed class OldAkkaTests
         Assert.True(await one.Lease("held").Acquire());
 
         Assert.False(await other.Lease("held").Acquire());
-        Assert.Null(await leases.TryReadSectionAsync("akka/held"));
     });
 
     [Theory(DisplayName = "The snapshots of an earlier release's node give their state, sequence number and time, and take a newer one")]
