@@ -49,9 +49,10 @@ internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<
     /// <summary>The next one is under way from now on; null when none waits.</summary>
     public CheckpointProtocol.ICommand? Begin()
     {
-        _current = _waiting.First?.Value;
-        if (_current is not null)
-            _waiting.RemoveFirst();
+        if (_waiting.First is not { } first)
+            return null;
+        _current = first.Value;
+        _waiting.RemoveFirst();
         return Current;
     }
 

@@ -26,7 +26,7 @@ internal sealed partial class EntityMachine
         {
             // The state transfer to that host can take longer than the grace period and the retention.
             yield return Record(life.ClosedAt is null ? [] : [new OpenedFirst(life.Id)], AisStatus.TryAgain);
-            Await(life.Id, _now);
+            Ledger.Await(life.Id, _now);
             _lostKeptUntil = After(_options.ReattachGrace);
             Refuse(AisStatus.TryAgain, $"the active replica has not returned yet: {reason}");
             yield break;

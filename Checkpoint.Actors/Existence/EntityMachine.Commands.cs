@@ -93,14 +93,14 @@ internal sealed partial class EntityMachine
     {
         var replica = live.Held.FirstOrDefault(held => held.State.Incarnation == State.Linked?.Id)?.State;
         var key = OpenerKey.Of(open.Opener);
-        if (_closed.Contains(key))
+        if (Ledger.HasClosed(key))
             Refuse(AisStatus.TryAgain, "this open was closed before it came here");
         else if (!_view.Hosts.Contains(open.Opener.Host))
             Refuse(AisStatus.TryAgain, $"{open.Opener.Host} is not in view {_view.ViewNumber}");
         else if (State.OpenedBy(key) is { } joined)
             Opened(joined.Id, open.Opener); // Asked again: the first answer was lost on its way.
         else
-            switch (_followers.Refusal(State, open, _now) ?? Vacated(open).Decide(open, replica))
+            switch (_followers.Refusal(State, open, _now) ?? Ledger.Vacated(State, open).Decide(open, replica))
             {
                 case CheckpointDecision.Refuse refuse:
                     Refuse(refuse.Status, refuse.Reason);
@@ -125,8 +125,7 @@ internal sealed partial class EntityMachine
         var created = new Created(id, attributes, _wall, open.Origin);
         yield return Record(Phase == EntityPhase.Dormant ? [Term(), created] : [created], AisStatus.TryAgain);
         Phase = EntityPhase.Ready;
-        State = State.Join(created.Incarnation, open.Opener);
-        _soleCreators[created.Incarnation] = OpenerKey.Of(open.Opener);
+        State = Ledger.OnCreated(State, created.Incarnation, open.Opener);
 
         var state = IncarnationState.Of(created.Incarnation, open.Name, attributes, open.Opener.Host, created.CreationTime);
         if (attributes.Flags.IsCollocated())
@@ -165,9 +164,7 @@ internal sealed partial class EntityMachine
         }
 
         yield return Record(join.StopRetention ? [new OpenedFirst(join.Life.Id)] : [], AisStatus.TryAgain);
-        CountReattachment(join.Life.Id, open);
-        _soleCreators.Remove(join.Life.Id);
-        State = Vacated(open).Join(join.Life.Id, open.Opener);
+        State = Ledger.OnOpened(State, join.Life.Id, open, _now);
         Opened(join.Life.Id, open.Opener);
     }
 
@@ -193,20 +190,15 @@ internal sealed partial class EntityMachine
         _hasUnconfirmedOpeners = true;
         Answer(n => new CheckpointProtocol.Opened(n, incarnation, State.Lives[incarnation].Attributes));
         if (!_view.Hosts.Contains(opener.Host))
-            Lost(opener.Host); // The view changed while it was opened.
+            Ledger.Lose(opener.Host, _now); // The view changed while it was opened.
     }
 
     private IEnumerable<Wait?> Close(CheckpointProtocol.Close close)
     {
-        var key = OpenerKey.Of(close.Opener);
-        _inFlight.Remove(key);
-        _closed.Add(key);
-        if (close.Incarnation == default && State.OpenedBy(key) is { } life)
-            _undercounted.Add(life.Id); // An open is taken back. If it was one that re-attached, it has used up its place, and comes again.
-        if (close.Opener.Flags.HasFlag(CheckpointProtocol.Opener.Replaced) && State.OpenedBy(key) is { } kept)
-            CountReplacement(kept.Id, close.Opener);
-        yield return Record([.. NeedlessCreation(close.Incarnation, close.Opener)], AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
-        foreach (var wait in Depart(key, _now, close.Origin))
+        Ledger.OnClosing(State, close, _now);
+        var needless = Ledger.NeedlessCreation(close.Incarnation, close.Opener);
+        yield return Record([.. needless], AisStatus.Timeout, ifRefused: AisStatus.TryAgain);
+        foreach (var wait in Depart(OpenerKey.Of(close.Opener), _now, close.Origin))
             yield return wait;
         Done();
     }
@@ -276,9 +268,7 @@ internal sealed partial class EntityMachine
             Refuse(AisStatus.NotExist, $"no checkpoint {Name}");
     }
 
-    /// <summary>After the grace period, the handles of a stopped host count only for the retention, and hold up no import.</summary>
-    private bool IsShown(CheckpointProtocol.Opener opener) =>
-        !(IsStopped(opener.Host) && _lostAt.TryGetValue(opener.Host, out var lostAt) && GraceEnd(lostAt) <= _now);
+    private bool IsShown(CheckpointProtocol.Opener opener) => Ledger.IsShown(State, opener, _now);
 
     /// <returns>What is to be recorded; null when the command is refused.</returns>
     private IReadOnlyList<IEvent>? Decided(CheckpointDecision decision)

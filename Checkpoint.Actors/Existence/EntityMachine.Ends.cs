@@ -31,29 +31,17 @@ internal sealed partial class EntityMachine
                 _restoreGraceEnd = Math.Max(_restoreGraceEnd, _now + Math.Min(left, grace));
     }
 
-    private void Await(IncarnationId incarnation, long since) => _awaitedSince[incarnation] = Math.Max(since, _awaitedSince.GetValueOrDefault(incarnation, since));
-
-    private void AwaitNobody(IncarnationId incarnation)
-    {
-        _awaitedSince.Remove(incarnation);
-        _unnoted.Remove(incarnation);
-        _undercounted.Remove(incarnation);
-        _soleCreators.Remove(incarnation);
-        _surplus.Forget(incarnation);
-    }
-
     private IEnumerable<Wait?> CloseOrphans()
     {
         if (HoldsBack())
             yield break;
-        var over = _awaitedSince.Keys.ToDictionary(id => id, CountedUntil)
-            .Where(awaited => After(_options.ReattachGrace, awaited.Value) <= _now)
+        var over = Ledger.Awaited.ToDictionary(id => id, Ledger.CountedUntil)
+            .Where(awaited => Grace.EndWithoutHold(awaited.Value) <= _now)
             .Where(awaited => !IsInRestoreGrace || IsUnlinked(awaited.Key))
             .ToDictionary();
         yield return Record(State.DecideOrphans(id => over.TryGetValue(id, out var time) ? time : null).Events, AisStatus.TryAgain);
         foreach (var incarnation in over.Keys)
-            _awaitedSince.Remove(incarnation);
-        _unnoted.ExceptWith(over.Keys);
+            Ledger.StopAwaiting(incarnation);
     }
 
     /// <summary>
@@ -62,9 +50,9 @@ internal sealed partial class EntityMachine
     /// </summary>
     private IReadOnlyList<IEvent> Spared(IReadOnlyList<IEvent> rows) => [.. rows.SelectMany(row => row switch
     {
-        Deleted { Reason: DeletionReason.Closed, Incarnation: var id } when _awaitedSince.ContainsKey(id) && !IsUnlinked(id) => [],
-        Deleted deleted when _awaitedSince.ContainsKey(deleted.Incarnation) => Hidden(State.Lives[deleted.Incarnation], deleted),
-        ClosedLast { Time: not AisTime.End } closed when _awaitedSince.ContainsKey(closed.Incarnation) => [],
+        Deleted { Reason: DeletionReason.Closed, Incarnation: var id } when Ledger.IsAwaited(id) && !IsUnlinked(id) => [],
+        Deleted deleted when Ledger.IsAwaited(deleted.Incarnation) => Hidden(State.Lives[deleted.Incarnation], deleted),
+        ClosedLast { Time: not AisTime.End } closed when Ledger.IsAwaited(closed.Incarnation) => [],
         _ => [row],
     })];
 
@@ -94,10 +82,11 @@ internal sealed partial class EntityMachine
     /// <summary>Who opens may be on the way here.</summary>
     private bool HoldsBack()
     {
-        if (_inFlight.Count > 0)
+        if (Ledger.AnyInFlight)
             _heldBackUntil = After(_options.RetryInterval);
-        return _inFlight.Count > 0;
+        return Ledger.AnyInFlight;
     }
 
-    private IReadOnlyList<IEvent> RetentionEnds() => _inFlight.Count > 0 || IsInRestoreGrace ? [] : Spared(State.DecideRetentionEnds(_now).Events);
+    private IReadOnlyList<IEvent> RetentionEnds() =>
+        Ledger.AnyInFlight || IsInRestoreGrace ? [] : Spared(State.DecideRetentionEnds(_now).Events);
 }

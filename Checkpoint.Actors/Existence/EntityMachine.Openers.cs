@@ -12,28 +12,7 @@ namespace Checkpoint.Actors.Existence;
 /// </summary>
 internal sealed partial class EntityMachine
 {
-    private readonly Dictionary<OpenerKey, HostId> _inFlight = [];
-    private readonly Dictionary<HostId, long> _lostAt = [];
-
-    /// <summary>
-    /// Somebody who is not counted may come back to these, and has as long from this time as the openers of lost hosts: one whose host was lost with the last run,
-    /// or one whose place another has taken.
-    /// </summary>
-    private readonly Dictionary<IncarnationId, long> _awaitedSince = [];
-
-    /// <summary>Those awaited ones of which any stopped host may have handles, as when this run found them open without a note.</summary>
-    private readonly HashSet<IncarnationId> _unnoted = [];
-
-    /// <summary>Somebody may come back to these, however late, for whom no place is kept.</summary>
-    private readonly HashSet<IncarnationId> _undercounted = [];
-
-    /// <summary>A program that has reattached may have taken the place of another, so the lost openers of these name the wrong sessions.</summary>
-    private readonly HashSet<IncarnationId> _reattached = [];
-
-    /// <summary>The open that has created each of these in this run, as long as no other has joined it.</summary>
-    private readonly Dictionary<IncarnationId, OpenerKey> _soleCreators = [];
     private readonly Queue<(SessionRegistryProtocol.Present Present, ImmutableHashSet<OpenerKey> Gone)> _answers = [];
-    private readonly ClosedOpeners _closed = new();
 
     private ReplicaAgentProtocol.ViewServing _view = new(-1, []);
     private RollCallRound? _rollCall;
@@ -52,6 +31,10 @@ internal sealed partial class EntityMachine
     /// <summary>Not before then is tried again what had to wait for opens in flight or for the agent.</summary>
     private long _heldBackUntil = long.MinValue;
 
+    private GracePeriods Grace => field ??= new(_options, Hold, Stopped, StoppedRelays);
+
+    private OpenerLedger Ledger => field ??= new(Grace, Ended);
+
     private IEnumerable<(long At, Func<IEnumerable<Wait?>> Work)> PlanOpeners()
     {
         if (_answers.Count > 0)
@@ -60,56 +43,18 @@ internal sealed partial class EntityMachine
             yield return (long.MinValue, RaiseTerm);
         yield return (_recheckAt, Recheck);
         yield return (Math.Max(State.NextRetentionEnd, Math.Max(_heldBackUntil, _restoreGraceEnd)), EndRetentions);
-        if (_awaitedSince.Count > 0)
-            yield return (Math.Max(AwaitedUntil, Math.Max(_heldBackUntil, _restoreGraceEnd)), CloseOrphans);
-        foreach (var incarnation in _awaitedSince.Keys)
+        if (Ledger.Awaited.Count > 0)
+            yield return (Math.Max(Ledger.AwaitedUntil(State), Math.Max(_heldBackUntil, _restoreGraceEnd)), CloseOrphans);
+        foreach (var incarnation in Ledger.Awaited)
             if (IsInRestoreGrace && IsUnlinked(incarnation))
-                yield return (Math.Max(GraceEnd(CountedUntil(incarnation)), _heldBackUntil), CloseOrphans);
-        foreach (var (host, counted) in CountedHosts())
-            yield return (Math.Max(GraceEnd(counted), _lostKeptUntil), () => CloseLost(host));
-        if (_lostAt.Count > 0 && MovedOpener() is { } moved)
-            yield return (_now, () => CloseMoved(moved));
-        if (_lostAt.Count > 0 && EndedOpeners() is { Count: > 0 } ended)
+                yield return (Math.Max(Grace.End(Ledger.CountedUntil(incarnation)), _heldBackUntil), CloseOrphans);
+        foreach (var (host, counted) in Ledger.CountedHosts(State))
+            yield return (Math.Max(Grace.End(counted), _lostKeptUntil), () => CloseLost(host));
+        if (Ledger.AnyLost && Ledger.MovedOpener(State, _now) is { } moved)
+            yield return (_now, () => Depart(OpenerKey.Of(moved), Ledger.GiveUp(State, moved, _now)));
+        if (Ledger.AnyLost && Ledger.EndedOpeners(State) is { Count: > 0 } ended)
             yield return (_now, () => Depart(ended.Contains, _now));
     }
-
-    private long RelaysStoppedUntil => StoppedRelays?.UntilAny() ?? long.MinValue;
-
-    /// <summary>A lost host may have kept its remote handles for a stopped relay, and only that host knew which.</summary>
-    private long StoppedUntil(HostId host)
-    {
-        var until = Stopped?.Until(host) ?? long.MinValue;
-        var relaysUntil = RelaysStoppedUntil;
-        return relaysUntil > until && State.Lives.Values.Any(life => life.HasRemoteOpenerOn(host)) ? relaysUntil : until;
-    }
-
-    /// <summary>The host or a relay has stopped cleanly, and the handles of that host still count.</summary>
-    private bool IsStopped(HostId host) => StoppedUntil(host) > _now;
-
-    /// <summary>The lost hosts, each with the time from which the grace period of its handles counts.</summary>
-    private IEnumerable<KeyValuePair<HostId, long>> CountedHosts() =>
-        _lostAt.Select(lost => KeyValuePair.Create(lost.Key, Math.Max(lost.Value, StoppedUntil(lost.Key))));
-
-    /// <summary>From when the grace period and the retention of an awaited incarnation count.</summary>
-    private long CountedUntil(IncarnationId incarnation) => _unnoted.Contains(incarnation)
-        ? Math.Max(_awaitedSince[incarnation], Math.Max(Stopped?.UntilAny() ?? long.MinValue, RelaysStoppedUntil))
-        : _awaitedSince[incarnation];
-
-    /// <summary>The openers of lost hosts whose programs have ended, and so need no grace period.</summary>
-    private HashSet<CheckpointProtocol.Opener> EndedOpeners() =>
-    [
-        .. State.Lives.Values.Where(life => !_reattached.Contains(life.Id))
-            .SelectMany(life => life.Openers.Values)
-            .Where(opener => _lostAt.ContainsKey(opener.Host) && Ended?.Contains(opener.Session) == true),
-    ];
-
-    /// <summary>Not held while all is open: no entity of a program that has attached its handle again would be passivated before the program's last handle.</summary>
-    private long AwaitedUntil => _awaitedSince.Keys.Min(CountedUntil) is var since
-        && State.Lives.Values.Any(life => life.Openers.IsEmpty)
-        ? GraceEnd(since)
-        : After(_options.ReattachGrace, since);
-
-    private long GraceEnd(long since) => Math.Max(After(_options.ReattachGrace, since), Hold?.Until ?? long.MinValue);
 
     /// <summary>
     /// The term is fenced by the journal: from here on no older run of this entity writes. What retention counts from is written anew by this host's
@@ -162,11 +107,7 @@ internal sealed partial class EntityMachine
         Phase = EntityPhase.Ready;
         foreach (var life in State.Lives.Values)
         {
-            _undercounted.Add(life.Id);
-            if (life.ClosedAt is null && (notes is null || life.Openers.IsEmpty))
-                Await(life.Id, _now);
-            if (life.ClosedAt is null && notes is null)
-                _unnoted.Add(life.Id);
+            Ledger.OnStarted(life, hasNote: notes is not null, _now);
             if (life.Unlinked)
                 _errands.MarkUnlinked(life.Id);
             if (life.RetentionDuration != life.Attributes.RetentionDuration
@@ -262,29 +203,10 @@ internal sealed partial class EntityMachine
             return;
         }
 
-        LoseAbsentHosts();
+        Ledger.LoseAbsentHosts(State, view.Hosts, _now);
     }
 
-    private void LoseAbsentHosts()
-    {
-        foreach (var (key, _) in _inFlight.Where(open => !_view.Hosts.Contains(open.Value)).ToList())
-            _inFlight.Remove(key);
-        foreach (var host in State.Lives.Values.SelectMany(life => life.Openers.Samples).Select(opener => opener.Host).ToHashSet())
-            if (!_view.Hosts.Contains(host))
-                Lost(host);
-    }
-
-    /// <summary>Its openers stay for the time that clients need to come back elsewhere; retention counts from now nevertheless.</summary>
-    private void Lost(HostId host) => _lostAt.TryAdd(host, _now);
-
-    private IEnumerable<Wait?> CloseLost(HostId host)
-    {
-        _lostAt.Remove(host, out var time);
-        if (_lostAt.Count == 0)
-            _reattached.Clear();
-        _undercounted.UnionWith(State.Lives.Values.Where(life => life.HasOpenerOn(host)).Select(life => life.Id));
-        return Depart(opener => opener.Host == host, Math.Max(time, StoppedUntil(host)));
-    }
+    private IEnumerable<Wait?> CloseLost(HostId host) => Depart(opener => opener.Host == host, Ledger.GiveUp(State, host));
 
     /// <summary>Those openers leave; for the last ones the journal knows it first.</summary>
     private IEnumerable<Wait?> Depart(Func<CheckpointProtocol.Opener, bool> leaves, long time)
@@ -349,7 +271,8 @@ internal sealed partial class EntityMachine
     private IEnumerable<Wait?> TakeAnswer()
     {
         var (present, gone) = _answers.Dequeue();
-        yield return Record([.. present.Opens.SelectMany(open => NeedlessCreation(open.Incarnation, open.Opener))], AisStatus.TryAgain);
+        var needless = present.Opens.SelectMany(open => Ledger.NeedlessCreation(open.Incarnation, open.Opener));
+        yield return Record([.. needless], AisStatus.TryAgain);
         gone = gone.Union(present.Opens.Where(IsCountedElsewhere).Select(open => OpenerKey.Of(open.Opener)));
         foreach (var wait in Depart(opener => gone.Contains(OpenerKey.Of(opener)), _now))
             yield return wait;
@@ -361,31 +284,12 @@ internal sealed partial class EntityMachine
     private bool IsCountedElsewhere(SessionRegistryProtocol.OpenPresent open) =>
         open.Incarnation != default && State.OpenedBy(OpenerKey.Of(open.Opener)) is { } life && life.Id != open.Incarnation;
 
-    /// <summary>A copy of an open has created a checkpoint after an unlink, although the program has got the one before it.</summary>
-    /// <param name="taken">The incarnation that the program has.</param>
-    private IEnumerable<IEvent> NeedlessCreation(IncarnationId taken, CheckpointProtocol.Opener opener) => _soleCreators
-        .Where(created => taken != default && created.Key != taken && created.Value == OpenerKey.Of(opener))
-        .Select(created => new Deleted(created.Key, DeletionReason.NotCreated));
-
     private void Join(SessionRegistryProtocol.Present present)
     {
-        var before = _inFlight.Where(open => open.Value == present.Host).Select(open => open.Key).ToHashSet();
-        foreach (var key in before)
-            _inFlight.Remove(key);
-        foreach (var (incarnation, opener) in present.Opens)
-        {
-            var key = OpenerKey.Of(opener);
-            if (opener.Host != present.Host || _closed.Contains(key) || (State.OpenedBy(key) is not null && !before.Contains(key)))
-                continue;
-            if (incarnation == default)
-                _inFlight[key] = present.Host;
-            else
-                State = State.Join(incarnation, opener);
-        }
-
+        State = Ledger.OnPresent(State, present);
         if (!_view.Hosts.Contains(present.Host))
-            LoseAbsentHosts(); // Its answer has outlived it, and no roll call asks it again.
-        if (_inFlight.Count > 0)
+            Ledger.LoseAbsentHosts(State, _view.Hosts, _now); // Its answer has outlived it, and no roll call asks it again.
+        if (Ledger.AnyInFlight)
             RequestRecheck();
     }
 
@@ -410,7 +314,7 @@ internal sealed partial class EntityMachine
 
         yield return Record(Compare(live), AisStatus.TryAgain);
         if (State.IsAbsent)
-            _inFlight.Clear(); // No roll call would end them, and nothing is left that an earlier run could have given them.
+            Ledger.ForgetOpensInFlight(); // No roll call would end them, and nothing is left that an earlier run could have given them.
         else
             CallRoll();
     }

@@ -44,9 +44,9 @@ internal sealed partial class EntityMachine
 
     /// <summary>The entity only waits for a command or for the end of a retention.</summary>
     private bool IsAtRest =>
-        _errands.IsEmpty && !_commands.AnyWaits && _inFlight.Count == 0 && _awaitedSince.Count == 0 && _answers.Count == 0 && _rollCall is null or { IsComplete: true }
+        _errands.IsEmpty && !_commands.AnyWaits && _answers.Count == 0 && _rollCall is null or { IsComplete: true }
         && !State.IsAbsent && State.OpenerCount <= (_options.IsResident && !IsLeaving ? 0 : EntityNote.OpenersMax)
-        && !_lostAt.Keys.Any(host => !IsStopped(host) && State.Lives.Values.Any(life => life.HasOpenerOn(host)));
+        && !Ledger.AnyInFlight && Ledger.Awaited.Count == 0 && !Ledger.HasOpenersOfCrashedHosts(State, _now);
 
     private bool IsLeaving => _leaveAt != AisTime.End;
 
@@ -65,7 +65,7 @@ internal sealed partial class EntityMachine
     /// <summary>No roll call reaches a host that has stopped, so only a note can tell the next run what is open there.</summary>
     private void Leave()
     {
-        var mayNote = State.OpenerCount is > 0 and <= EntityNote.OpenersMax && _awaitedSince.Count == 0 && _commands.Current is null;
+        var mayNote = State.OpenerCount is > 0 and <= EntityNote.OpenersMax && Ledger.Awaited.Count == 0 && _commands.Current is null;
         if (Phase != EntityPhase.Ready || _view.Hosts.Count == 1 || !mayNote)
         {
             Move();
@@ -151,7 +151,7 @@ internal sealed partial class EntityMachine
             {
                 State = State.Join(id, new CheckpointProtocol.Opener(host, session, handle, flags));
                 if (!_view.Hosts.Contains(host))
-                    _lostAt[host] = Math.Max(note.LostAt ?? _now, _lostAt.GetValueOrDefault(host, long.MinValue));
+                    Ledger.LoseNoted(host, note.LostAt ?? _now);
             }
         }
 

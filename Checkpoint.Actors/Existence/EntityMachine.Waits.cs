@@ -40,11 +40,11 @@ internal sealed partial class EntityMachine
             {
                 case Deleted { Reason: DeletionReason.Lost } lost:
                     _errands.Forget(lost.Incarnation);
-                    AwaitNobody(lost.Incarnation);
+                    Ledger.OnDeleted(lost.Incarnation);
                     break;
                 case Deleted deleted:
                     _errands.Delete(deleted.Incarnation);
-                    AwaitNobody(deleted.Incarnation);
+                    Ledger.OnDeleted(deleted.Incarnation);
                     break;
                 case Unlinked unlinked:
                     _errands.MarkUnlinked(unlinked.Incarnation);

@@ -302,7 +302,7 @@ internal sealed partial class EntityMachine
             _memory.Forget([]);
             (Phase, _rows) = (EntityPhase.Dormant, 0); // The rows that go hold the name and the term: whatever comes now needs them anew.
             (_rollCall, _callAt) = (null, AisTime.End);
-            _lostAt.Clear();
+            Ledger.ForgetLostHosts();
             _effects.Add(new EntityEffect.DeleteRows(_lastSequence));
             yield return new Wait.Deletion(_lastSequence);
         }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Client.Following;
 
@@ -30,6 +31,16 @@ internal sealed class FollowerState
 
     /// <summary>When it was told the oldest change that it lacks; null if it lacks none.</summary>
     public long? BehindSince => (_running ?? _next)?.Since;
+
+    /// <summary>The simulation and the tests call it after each step.</summary>
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    public void Verify()
+    {
+        var reached = _running?.Position ?? Applied;
+        Invariant.Require(Applied <= reached && reached <= Told, "a round ends between what is applied and what was told");
+        Invariant.Require(reached == Told || _next is not null, "a round will read all that was told");
+        Invariant.Require(_next is not { Lists: true, Wanted.Count: > 0 }, "after a gap only the listing says what is wanted");
+    }
 
     /// <param name="size">About the size of the section.</param>
     public void OnChanged(SectionId id, long sequence, long size, long now)

@@ -1,3 +1,5 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Client.Following;
 
 /// <summary>One change of a leader.</summary>
@@ -47,6 +49,26 @@ internal sealed class LeaderWrites
     public IEnumerable<SectionWrite> Newest => _newest.Select(entry => entry.Value.Writes[entry.Key]);
 
     public int Count => _newest.Count;
+
+    /// <summary>The simulation and the tests call it after each step.</summary>
+    /// <exception cref="InvalidOperationException">An invariant is broken.</exception>
+    public void Verify()
+    {
+        List<WriteBatch> unsaved = _inFlight is null ? [.. _waiting] : [_inFlight, .. _waiting];
+        var positions = _acknowledged.Select(batch => batch.Position).ToList();
+        Dictionary<SectionId, WriteBatch> newest = [];
+        foreach (var batch in _acknowledged.Concat(unsaved))
+        {
+            foreach (var id in batch.Writes.Keys)
+                newest[id] = batch;
+        }
+
+        Invariant.Require(UnsavedBytes == unsaved.Sum(batch => batch.Bytes), "the unsaved bytes are those of the unacknowledged batches");
+        Invariant.Require(unsaved.Count == 0 || unsaved[^1] == Last, "the newest write is in the last batch");
+        Invariant.Require(positions.SequenceEqual(positions.Order()), "the hosts order the batches as they were written");
+        Invariant.Require(newest.Count == Count, "a write covers the copy exactly until the follower has it");
+        Invariant.Require(newest.All(write => _newest.GetValueOrDefault(write.Key) == write.Value), "the leader reads its newest write");
+    }
 
     /// <returns>Null if the follower's copy counts for this section.</returns>
     public SectionWrite? Find(SectionId id) => _newest.TryGetValue(id, out var batch) ? batch.Writes[id] : null;

@@ -22,6 +22,7 @@ public sealed class FollowingRuleTests
         state.OnTold(10, now: 2);
         Assert.Equal(1, state.BehindSince);
         state.EndRound();
+        state.Verify();
 
         Assert.Equal(["changed", "gone", "new", "restored"], round.Wanted.Keys.Select(id => $"{id}").Order());
         Assert.Equal((9L, 2L), (state.Applied, state.BehindSince!.Value));
@@ -71,6 +72,7 @@ public sealed class FollowingRuleTests
 
         Assert.Equal([third], writes.OnFailed());
         Assert.Null(writes.Send());
+        writes.Verify();
     }
 
     [Fact(DisplayName = "Gathered writes of one section leave the expiration that they would leave one after the other")]

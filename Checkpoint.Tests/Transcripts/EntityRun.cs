@@ -70,7 +70,9 @@ internal sealed class EntityRun(
 
     private void Step(EntityInput input)
     {
-        foreach (var effect in _machine.Step(input, time.Now, time.Wall))
+        var effects = _machine.Step(input, time.Now, time.Wall);
+        _machine.Verify();
+        foreach (var effect in effects)
         {
             _isWriting |= effect is EntityEffect.Persist;
             carryOut(this, effect);

@@ -279,6 +279,7 @@ public sealed partial class HostMachine
         _keeper.Verify();
         _verdicts.Verify();
         _replicas.Verify();
+        _saver?.Verify();
     }
 
     /// <summary>Nobody steps it any more.</summary>

@@ -34,6 +34,20 @@ internal sealed class RedoFileList
     public long FirstNeeded =>
         _files.First(file => file == _files[^1] || _appending.Contains(file) || file.Last.Any(IsUnsaved)).Number;
 
+    /// <summary>How many batches are in flight.</summary>
+    public int Appending => _appending.Count;
+
+    public void Verify()
+    {
+        for (var next = 1; next < _files.Count; next++)
+            Invariant.Require(_files[next - 1].Number < _files[next].Number, "the files are in the order of their numbers");
+        foreach (var file in _appending)
+            Invariant.Require(_files.Contains(file), "no file is deleted during an append");
+    }
+
+    /// <summary>Whether a file that the store still names has that update.</summary>
+    public bool Has(IncarnationId id, long sequence) => _files.Exists(file => file.Last.GetValueOrDefault(id, -1) >= sequence);
+
     public RedoBatch BeginAppend(IncarnationId id, LogEntry[] updates)
     {
         var file = _files[^1];

@@ -25,6 +25,17 @@ internal sealed class RedoQueue(MachineContext context, RedoFileList files)
     /// <summary>Why commits do not wait for the log, although the store reports no error; null if they do.</summary>
     public string? Failure { get; private set; }
 
+    public void Verify()
+    {
+        Invariant.Require((Failure is null && !_isStoreFailing) || _progress.Count == 0, "no commit relies on a log that has failed");
+        Invariant.Require(_inFlight.Count == files.Appending, "each batch in flight has its file");
+        foreach (var replica in _waiting)
+            Invariant.Require(_progress.ContainsKey(replica), "only a replica in the log waits for it");
+        foreach (var (replica, progress) in _progress)
+            Verify(replica, progress);
+        files.Verify();
+    }
+
     /// <summary>Appends the new updates of a replica that has no other full one.</summary>
     /// <returns>The last update that may be committed.</returns>
     public long Take(Replica replica)
@@ -93,6 +104,27 @@ internal sealed class RedoQueue(MachineContext context, RedoFileList files)
             return;
         Failure = null;
         context.Log(MachineOutput.LogLevel.Info, "Writes wait for the store's redo log again.");
+    }
+
+    private void Verify(Replica replica, Progress progress)
+    {
+        var reached = progress.Written;
+        foreach (var batch in _inFlight)
+        {
+            if (batch.Progress != progress)
+                continue;
+            Invariant.Require(reached < batch.Sequence, "the batches in flight are in order, and not written yet");
+            reached = batch.Sequence;
+        }
+
+        var saved = Math.Max(0, replica.Saving?.Committed ?? 0);
+        var isPending = progress.Written < progress.Queued || saved < progress.Base;
+        var isKept = progress.Queued <= Math.Max(saved, progress.Base) || files.Has(replica.Id, progress.Queued);
+        Invariant.Require(replica is { IsFull: true, IsSetAside: false }, "only a full replica is in the log");
+        Invariant.Require(progress.Base <= progress.Written && reached == progress.Queued, "each queued update is written, or in flight");
+        Invariant.Require(progress.Queued <= replica.Log.End, "the log has only updates that the replica has");
+        Invariant.Require(isPending || !_waiting.Contains(replica), "a commit waits only for an append or for the store");
+        Invariant.Require(isKept, "a file of the log stays until the store has its updates");
     }
 
     private bool Covers(Replica replica) =>

@@ -13,7 +13,7 @@ namespace Checkpoint.Actors.Replication;
 ///     ^--------------------------------------------'--failed: retried after the interval
 /// </code>
 /// </summary>
-internal sealed class Saver(
+internal sealed partial class Saver(
     MachineContext context, ViewKeeper keeper, Replicas replicas, ViewStart recovery, LoadedStore loaded, Barriers barriers,
     RedoReplay replay) : IReplicaSaver
 {

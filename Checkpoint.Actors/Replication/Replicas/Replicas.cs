@@ -68,10 +68,12 @@ internal sealed partial class Replicas(MachineContext context, ContentMemory mem
     /// <summary>Answers a request whose update is committed. Where the level asks for it, that waits for the stores.</summary>
     public Action<Replica, Waiter> Acknowledge { get; set; } = (_, waiter) => waiter.Request.Answer(waiter.Result);
 
-    /// <summary>It avoids <see cref="All"/>, which would finish a deferred view change, and so hide its bugs from the tests.</summary>
+    /// <summary>For invariants. <see cref="All"/> would finish a deferred view change, and so hide its bugs from the tests.</summary>
+    public Dictionary<IncarnationId, Replica>.ValueCollection AllAsTheyAre => _all.Values;
+
     public void Verify()
     {
-        foreach (var replica in _all.Values)
+        foreach (var replica in AllAsTheyAre)
             replica.Verify(context.Self);
     }
 

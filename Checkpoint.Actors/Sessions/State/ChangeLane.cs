@@ -17,6 +17,16 @@ internal sealed class ChangeLane
 
     public bool IsIdle => _inFlight == 0 && _waiting.Count == 0;
 
+    /// <param name="unanswered">All requests of the session.</param>
+    public void Verify(HashSet<PendingRequest> unanswered)
+    {
+        var own = unanswered.Where(change => change.Lane == this).OrderBy(change => change.Order).ToList();
+        Invariant.Require(own.Count > 0, "a lane ends with its last change");
+        Invariant.Require(_inFlight == own.Count(change => change.Number != 0), "a lane counts the changes that are on their way");
+        Invariant.Require(_waiting.SequenceEqual(own.Where(change => change.Number == 0)), "the other changes wait in their order");
+        Invariant.Require(_waiting.TrueForAll(change => change.Order > _appliedUpTo), "no change waits after a later one was applied");
+    }
+
     /// <returns>True when the change may be asked at once.</returns>
     public bool Enter(PendingRequest change)
     {

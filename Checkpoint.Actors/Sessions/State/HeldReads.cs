@@ -1,3 +1,5 @@
+using Checkpoint.Protocol;
+
 namespace Checkpoint.Actors.Sessions;
 
 /// <summary>
@@ -7,6 +9,14 @@ namespace Checkpoint.Actors.Sessions;
 internal sealed class HeldReads
 {
     private readonly LinkedList<PendingRequest> _waiting = new();
+
+    /// <param name="unanswered">All requests of the session.</param>
+    public void Verify(HashSet<PendingRequest> unanswered)
+    {
+        Invariant.Require(_waiting.All(read => read.IsHeld && unanswered.Contains(read)), "only an unanswered read is held");
+        Invariant.Require(_waiting.Count == unanswered.Count(read => read.IsHeld), "each held read has one place");
+        Invariant.Require(_waiting.First?.Value is not { Number: 0, RetryAt: long.MaxValue }, "the first held read is asked again");
+    }
 
     /// <returns>True when this read may be asked now; else it waits, and is asked when it is the first.</returns>
     public bool MayAsk(PendingRequest read)

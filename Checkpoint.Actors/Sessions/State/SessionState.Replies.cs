@@ -291,6 +291,7 @@ public sealed partial class SessionState
             return;
         }
 
+        pending.Number = 0; // The next slice may have to wait behind a held read.
         pending.Room?.Release();
         if (TakeSlice(pending, ((IterationNext)pending.Command).CountMax))
             Ask(pending, now, effects);
@@ -339,9 +340,11 @@ public sealed partial class SessionState
             ReportIgnoredGap(handle, effects); // Nothing was told while the handle had no session.
         if (status == AisStatus.Ok)
             handle.ConfirmTracking();
-        else if (!handle.IsTrackConfirmed && !_pending.Any(other => other.Handle == handle && other.Command is Track { On: true }))
+        else if (!handle.IsTrackConfirmed && !IsTrackPending(handle))
             handle.StopTracking();
     }
+
+    private bool IsTrackPending(OpenHandle handle) => _pending.Any(other => other.Handle == handle && other.Command is Track { On: true });
 
     private void LeaveLane(ChangeLane lane, PendingRequest change, AisStatus status, List<SessionEffect> effects)
     {

@@ -17,6 +17,8 @@ internal sealed class DeadlineTable<T>
         _next = Math.Min(_next, deadline);
     }
 
+    public bool Contains(T item) => _deadlines.ContainsKey(item);
+
     public void Remove(T item) => _deadlines.Remove(item);
 
     /// <summary>Takes out everything whose deadline is at or before <paramref name="now"/>.</summary>

@@ -15,6 +15,15 @@ internal sealed class HandleTable
 
     public IEnumerable<OpenHandle> All => _handles.Values;
 
+    public void Verify()
+    {
+        var attached = All.Where(handle => handle.Phase == HandlePhase.Attached).ToList();
+        Invariant.Require(attached.Count == _byRemote.Count, "changes reach only attached handles");
+        Invariant.Require(attached.TrueForAll(handle => FindRemote(handle.Remote) == handle), "changes reach each attached handle");
+        Invariant.Require(attached.TrueForAll(handle => handle.Waiting.Count == 0), "no call waits for a handle that is attached");
+        Invariant.Require(_unsettled.SetEquals(All.Where(handle => handle.IsUnsettled)), "each handle is attached and tracked again");
+    }
+
     public OpenHandle? Find(ulong id) => _handles.GetValueOrDefault(id);
 
     public OpenHandle? FindRemote(ulong remote) => _byRemote.GetValueOrDefault(remote);

@@ -121,6 +121,7 @@ internal sealed class SessionDriver
     {
         _effects.Clear();
         step();
+        State.Verify();
         Effects.Clear();
         Effects.AddRange(_effects);
     }

@@ -36,6 +36,27 @@ public sealed class SessionRoomTests
         Assert.Equal(600, _driver.Room.Answers.Reserved);
     }
 
+    [Fact(DisplayName = "An iteration whose sections have vanished goes on behind a held read, and does not wait for its deadline")]
+    public void Iteration_behind_a_held_read()
+    {
+        var handle = _driver.Open().Handle;
+        _driver.Send(new IterationInitialize(handle, SectionsChosen.Any, 0));
+        var listed = new QueryResult.Listed([new SectionId("gone"), new SectionId("next")]);
+        _driver.FromAgent(new Agent.QueryAnswer(_driver.ToAgent<Agent.Query>().Number, listed));
+        _driver.Send(new IterationNext(Assert.IsType<IterationOpened>(_driver.Answered.Body).Iteration, 1));
+        var first = _driver.ToAgent<Agent.Query>();
+        Assert.True(_driver.Room.Answers.TryReserve(600));
+        Assert.Empty(Refuse(Ask(handle), 600));
+
+        _driver.FromAgent(new Agent.QueryAnswer(first.Number, new QueryResult.SectionsDescribed([null])));
+        _driver.Room.Answers.Release(600);
+        _driver.After(TimeSpan.FromMilliseconds(20));
+        Assert.IsType<Data>(Answer(_driver.ToAgent<Agent.Query>(), 600).Body);
+        _driver.After(TimeSpan.FromMilliseconds(20));
+
+        Assert.Equal([new SectionId("next")], Assert.IsType<QueryBody.DescribeSections>(_driver.ToAgent<Agent.Query>().Body).Ids);
+    }
+
     [Fact(DisplayName = "An answer that would never fit is NO_MEMORY at once, with limit and value")]
     public void Hopeless()
     {

@@ -20,6 +20,7 @@ internal sealed class ConnectionScript
 
     private readonly List<ConnectionEffect> _effects = [];
     private long _now = 1_000_000;
+    private ulong _nextRemote = 300;
     private int _attempt;
 
     public ConnectionScript()
@@ -51,15 +52,15 @@ internal sealed class ConnectionScript
 
     public Call SubmitWithoutLimit(SessionProtocol.Command command) => Submit(new Call(command, long.MaxValue));
 
-    public void Start() => _state.Start(_now, _effects);
+    public void Start() => Step(() => _state.Start(_now, _effects));
 
     public IncarnationId? ReadableBeside(ulong handle) => _state.ReadableBeside(handle);
 
-    public void Found(int attempt) => _state.Found(attempt, _now);
+    public void Found(int attempt) => Step(() => _state.Found(attempt, _now));
 
-    public void Cancel(Call call) => _state.Cancel(call);
+    public void Cancel(Call call) => Step(() => _state.Cancel(call));
 
-    public void Close() => _state.Close("the client was disposed of", _effects);
+    public void Close() => Step(() => _state.Close("the client was disposed of", _effects));
 
     /// <param name="attempt">The present one unless given.</param>
     public bool Welcome(int outstandingMax = 100, int? attempt = null)
@@ -75,14 +76,16 @@ internal sealed class ConnectionScript
             3 * AisTime.NanosecondsPerSecond,
             outstandingMax,
             Profile.Strict);
-        return _state.Welcomed(attempt ?? _attempt, welcome, "as the test says", _now, _effects);
+        var isTaken = _state.Welcomed(attempt ?? _attempt, welcome, "as the test says", _now, _effects);
+        _state.Verify();
+        return isTaken;
     }
 
     /// <summary>A handle as the application has it.</summary>
     public ulong Open(OpenFlags flags = OpenFlags.Read | OpenFlags.Write)
     {
         var call = Submit(new SessionProtocol.Open(Name, flags, flags.HasFlag(OpenFlags.Create) ? Attributes : null));
-        AnswerOpened(Assert.Single(TakeRequests()), remote: 300);
+        AnswerOpened(Assert.Single(TakeRequests()), _nextRemote++);
         return ((SessionProtocol.Opened)call.Answered.Result.Body!).Handle;
     }
 
@@ -92,9 +95,9 @@ internal sealed class ConnectionScript
     public void AnswerOpened(SessionProtocol.Request request, ulong remote) =>
         Answer(request, AisStatus.Ok, new SessionProtocol.Opened(remote, Incarnation, Attributes));
 
-    public void Hear(SessionProtocol.IMessage message) => _state.Receive(message, _now, _effects);
+    public void Hear(SessionProtocol.IMessage message) => Step(() => _state.Receive(message, _now, _effects));
 
-    public void Lose() => _state.Lost("its link broke", _now, _effects);
+    public void Lose() => Step(() => _state.Lost("its link broke", _now, _effects));
 
     /// <summary>Time passes with a tick each 50 ms, as in the actor.</summary>
     public void Pass(double seconds)
@@ -127,7 +130,7 @@ internal sealed class ConnectionScript
 
     private Call Submit(Call call)
     {
-        _state.Submit(call, _now, _effects);
+        Step(() => _state.Submit(call, _now, _effects));
         return call;
     }
 
@@ -136,6 +139,12 @@ internal sealed class ConnectionScript
     private void Tick(long nanoseconds)
     {
         _now += nanoseconds;
-        _state.Tick(_now, _effects);
+        Step(() => _state.Tick(_now, _effects));
+    }
+
+    private void Step(Action step)
+    {
+        step();
+        _state.Verify();
     }
 }

@@ -118,9 +118,11 @@ internal sealed class SimFollower
 
     private void BeginRound()
     {
+        _state.Verify();
         if (_isInRound || _state.BeginRound() is not { } round)
             return;
         _isInRound = true;
+        _state.Verify();
         if (round.Lists)
             List(round, cursor: 0);
         else

@@ -21,7 +21,7 @@ internal sealed class SimTerm(SimWorld world, SimConnection connection, SimFollo
     public void Begin()
     {
         judge.OnElected(term);
-        follower.Followed = _writes.OnFollowed;
+        follower.Followed = OnFollowed;
         SendBarrier();
     }
 
@@ -95,8 +95,16 @@ internal sealed class SimTerm(SimWorld world, SimConnection connection, SimFollo
 
     private void Send()
     {
-        if (_writes.Send() is { } batch)
+        var batch = _writes.Send();
+        _writes.Verify();
+        if (batch is not null)
             Send(batch);
+    }
+
+    private void OnFollowed(long position)
+    {
+        _writes.OnFollowed(position);
+        _writes.Verify();
     }
 
     private void Send(WriteBatch batch)

@@ -89,6 +89,7 @@ internal sealed class StandbySession
             return;
         List<SessionEffect> effects = [];
         step(new(_host.ClockAt(_world.Time)), effects);
+        _state.Verify();
         effects.ForEach(Perform);
     }));
 

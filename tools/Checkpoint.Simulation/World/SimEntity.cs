@@ -108,7 +108,9 @@ internal sealed class SimEntity
     private void Step(EntityInput input)
     {
         World.Trace?.Add($"{World.Time / 1000,10} {_node.Host.Id} {_name} {_machine.Phase} <- {input}");
-        CarryOut(_machine.Step(input, _node.Now, World.Wall));
+        var effects = _machine.Step(input, _node.Now, World.Wall);
+        _machine.Verify();
+        CarryOut(effects);
         Arm();
     }
 

@@ -232,6 +232,7 @@ internal sealed class SimProgram
 
         private void PerformAll()
         {
+            _session.Verify();
             var effects = _effects.ToArray();
             _effects.Clear();
             foreach (var effect in effects)

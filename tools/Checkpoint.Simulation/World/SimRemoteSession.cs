@@ -116,6 +116,7 @@ internal sealed class SimRemoteSession
         List<SessionEffect> effects = [];
         var now = _host.ClockAt(_world.Time);
         step(new(now), effects);
+        _state.Verify();
         _endedAt ??= _state.IsEnded ? now : null;
         foreach (var effect in effects)
             Perform(effect, now);
