@@ -25,7 +25,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
     private readonly IActorRef _admission;
     private readonly EntityMachine _machine;
     private readonly ITimer _timer;
-    private readonly List<(long Sequence, IEvent Row)> _recovered = [];
+    private readonly List<(long Sequence, Event Row)> _recovered = [];
     private long _armedFor = AisTime.End;
 
     /// <param name="registryOf">Where a host's session registry is.</param>
@@ -73,7 +73,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
-        if (message is IEvent row)
+        if (message is Event row)
             _recovered.Add((LastSequenceNr, row));
         else if (message is RecoveryCompleted)
             OnRecovered();
@@ -134,7 +134,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
 
     private EntityInput? InputOf(object message) => message switch
     {
-        CheckpointProtocol.ICommand command => new EntityInput.Asked(command, Sender),
+        CheckpointCommand command => new EntityInput.Asked(command, Sender),
         ReplicaAgentProtocol.IReply reply => new EntityInput.FromAgent(reply),
         SessionRegistryProtocol.Present present => new EntityInput.FromSessions(present),
         ReplicaAgentProtocol.ViewServing view => new EntityInput.InView(view),
@@ -152,41 +152,68 @@ public sealed class CheckpointActor : UntypedPersistentActor
         Arm();
     }
 
-    private void CarryOut(EntityEffect effect)
+    private Handled CarryOut(EntityEffect effect) => effect switch
     {
-        switch (effect)
-        {
-            case EntityEffect.Reply reply:
-                ((IActorRef)reply.Caller).Tell(reply.Message);
-                break;
-            case EntityEffect.ToAgent ask:
-                _node.Agent.Tell(ask.Command);
-                break;
-            case EntityEffect.CallRoll call:
-                _registryOf(call.Host).Tell(call.Call, Self);
-                break;
-            case EntityEffect.Persist persist:
-                Persist(persist.Rows);
-                break;
-            case EntityEffect.DeleteRows delete:
-                DeleteMessages(delete.ToSequence);
-                break;
-            case EntityEffect.ActiveRestored restored:
-                LogRestored(restored);
-                break;
-            case EntityEffect.Started:
-                _admission.Tell(new EntityAdmission.Started(_entityId));
-                break;
-            case EntityEffect.Stop:
-                Context.Stop(Self);
-                break;
-            case EntityEffect.Wake wake:
-                _waker.Tell(new CheckpointWaker.Wake(wake.Name));
-                break;
-        }
+        EntityEffect.Reply reply => DoReply(reply),
+        EntityEffect.ToAgent ask => DoToAgent(ask),
+        EntityEffect.CallRoll call => DoCallRoll(call),
+        EntityEffect.Persist persist => Persist(persist.Rows),
+        EntityEffect.DeleteRows delete => DoDeleteRows(delete),
+        EntityEffect.ActiveRestored restored => DoActiveRestored(restored),
+        EntityEffect.Started => DoStarted(),
+        EntityEffect.Stop => DoStop(),
+        EntityEffect.Wake wake => DoWake(wake),
+    };
+
+    private Handled DoReply(EntityEffect.Reply reply)
+    {
+        ((IActorRef)reply.Caller).Tell(reply.Message);
+        return Handled.Yes;
     }
 
-    private void Persist(IReadOnlyList<IEvent> rows)
+    private Handled DoToAgent(EntityEffect.ToAgent ask)
+    {
+        _node.Agent.Tell(ask.Command);
+        return Handled.Yes;
+    }
+
+    private Handled DoCallRoll(EntityEffect.CallRoll call)
+    {
+        _registryOf(call.Host).Tell(call.Call, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoDeleteRows(EntityEffect.DeleteRows delete)
+    {
+        DeleteMessages(delete.ToSequence);
+        return Handled.Yes;
+    }
+
+    private Handled DoActiveRestored(EntityEffect.ActiveRestored restored)
+    {
+        LogRestored(restored);
+        return Handled.Yes;
+    }
+
+    private Handled DoStarted()
+    {
+        _admission.Tell(new EntityAdmission.Started(_entityId));
+        return Handled.Yes;
+    }
+
+    private Handled DoStop()
+    {
+        Context.Stop(Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoWake(EntityEffect.Wake wake)
+    {
+        _waker.Tell(new CheckpointWaker.Wake(wake.Name));
+        return Handled.Yes;
+    }
+
+    private Handled Persist(IReadOnlyList<Event> rows)
     {
         var (left, began) = (rows.Count, _node.Clock.GetTimestamp());
         PersistAll(rows, _ =>
@@ -200,9 +227,10 @@ public sealed class CheckpointActor : UntypedPersistentActor
             foreach (var row in rows)
                 LogStored(row, before);
         });
+        return Handled.Yes;
     }
 
-    private void LogStored(IEvent row, CheckpointState before)
+    private void LogStored(Event row, CheckpointState before)
     {
         const string Text = "{0} view {1} term {2}: {3}";
 
@@ -235,7 +263,7 @@ public sealed class CheckpointActor : UntypedPersistentActor
         life?.CreationTime > _node.Counters.ReadySince && life.ClosedAt is null && !life.Attributes.Flags.IsCollocated();
 
     /// <returns>Null for what no operator looks for: opens and closes come by the thousand.</returns>
-    private static string? ForOperators(IEvent row) => row switch
+    private static string? ForOperators(Event row) => row switch
     {
         Created created => $"created as {created.Incarnation}, {created.Attributes.Flags}",
         Unlinked unlinked => $"{unlinked.Incarnation} is unlinked",

@@ -20,7 +20,7 @@ public static class CheckpointEventCodec
     private const int AskerSizeMinBytes = 16 + 8 + 8 + 4;
 
     /// <exception cref="ArgumentException">Not an event of ours.</exception>
-    public static string ManifestOf(IEvent e) => e switch
+    public static string ManifestOf(Event e) => e switch
     {
         TermStarted => "T",
         Created => "C",
@@ -31,10 +31,9 @@ public static class CheckpointEventCodec
         Unlinked => "U",
         Deleted => "D",
         Kept => "K",
-        _ => throw new ArgumentException($"{e.GetType().Name} has no manifest", nameof(e)),
     };
 
-    public static byte[] Encode(IEvent e, JournalTimes times)
+    public static byte[] Encode(Event e, JournalTimes times)
     {
         var writer = new WireWriter();
         var origin = OriginOf(e);
@@ -94,7 +93,7 @@ public static class CheckpointEventCodec
     }
 
     /// <exception cref="WireFormatException">An unknown version or manifest, or bytes that are not such an event.</exception>
-    public static IEvent Decode(string manifest, ReadOnlyMemory<byte> bytes, JournalTimes times)
+    public static Event Decode(string manifest, ReadOnlyMemory<byte> bytes, JournalTimes times)
     {
         var reader = new WireReader(bytes);
         var version = reader.U8();
@@ -105,7 +104,7 @@ public static class CheckpointEventCodec
             throw new WireFormatException($"a journal event {manifest} of version {version}; it comes from no request");
 
         var age = version == Version ? times.ReadStamp(ref reader) : default;
-        IEvent e = manifest switch
+        Event e = manifest switch
         {
             "T" => new TermStarted(reader.Name(), reader.I64()),
             "C" => new Created(reader.Incarnation(), reader.Attributes(), reader.I64(), Origin(ref reader)),
@@ -127,7 +126,7 @@ public static class CheckpointEventCodec
         RequestOrigin? OriginOfClose(ref WireReader from) => version == Version && !from.Bool() ? null : Origin(ref from);
     }
 
-    private static RequestOrigin? OriginOf(IEvent e) => e switch
+    private static RequestOrigin? OriginOf(Event e) => e switch
     {
         Created created => created.By,
         RetentionSet set => set.By,
@@ -135,7 +134,7 @@ public static class CheckpointEventCodec
         ActiveNamed named => named.By,
         Unlinked unlinked => unlinked.By,
         Deleted deleted => deleted.By,
-        _ => null,
+        TermStarted or OpenedFirst or Kept => null,
     };
 
     private static void Encode(WireWriter writer, RequestOrigin origin, JournalTimes times)

@@ -16,9 +16,9 @@ public sealed class CheckpointJournalSerializer(ExtendedActorSystem system) : Se
 
     private JournalTimes Times => new(_clocks.Self, _clocks.Now, _clocks.Wall, _clocks.Hosts);
 
-    public override string Manifest(object o) => CheckpointEventCodec.ManifestOf((CheckpointEvents.IEvent)o);
+    public override string Manifest(object o) => CheckpointEventCodec.ManifestOf((CheckpointEvents.Event)o);
 
-    public override byte[] ToBinary(object obj) => CheckpointEventCodec.Encode((CheckpointEvents.IEvent)obj, Times);
+    public override byte[] ToBinary(object obj) => CheckpointEventCodec.Encode((CheckpointEvents.Event)obj, Times);
 
     public override object FromBinary(byte[] bytes, string manifest) => CheckpointEventCodec.Decode(manifest, bytes, Times);
 }

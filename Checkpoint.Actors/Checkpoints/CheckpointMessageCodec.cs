@@ -38,10 +38,10 @@ public static class CheckpointMessageCodec
         var writer = new WireWriter();
         switch (message)
         {
-            case ICommand command:
+            case CheckpointCommand command:
                 EncodeCommand(writer, command, now);
                 break;
-            case IReply reply:
+            case CheckpointReply reply:
                 EncodeReply(writer, reply);
                 break;
             case RollCall call:
@@ -87,41 +87,60 @@ public static class CheckpointMessageCodec
         return message;
     }
 
-    private static void EncodeCommand(WireWriter writer, ICommand command, long now)
+    private static void EncodeCommand(WireWriter writer, CheckpointCommand command, long now)
     {
         writer.Name(command.Name);
         writer.U64(command.Number);
         writer.I64(Remaining.Of(command.Deadline, now));
         writer.Session(command.Asker);
         writer.U64(command.AnsweredTo);
-        switch (command)
-        {
-            case Open open:
-                Opener(writer, open.Opener);
-                writer.Bool(open.Create is not null);
-                if (open.Create is { } attributes)
-                    writer.Attributes(attributes);
-                writer.U8(open.CompareRetention && open.TakesCurrentRetention ? (byte)2 : Convert.ToByte(open.CompareRetention));
-                writer.Bool(open.Reattach is not null);
-                if (open.Reattach is { } incarnation)
-                    writer.Incarnation(incarnation);
-                break;
-            case Close close:
-                writer.Incarnation(close.Incarnation);
-                Opener(writer, close.Opener);
-                break;
-            case SetRetention set:
-                writer.Incarnation(set.Incarnation);
-                writer.I64(set.Duration);
-                break;
-            case SetActive set:
-                writer.Incarnation(set.Incarnation);
-                writer.Host(set.Host);
-                break;
-        }
+        EncodeFields(writer, command);
     }
 
-    private static ICommand DecodeCommand(string manifest, ref WireReader reader, long now)
+    private static Handled EncodeFields(WireWriter writer, CheckpointCommand command) => command switch
+    {
+        Open open => EncodeOpen(writer, open),
+        Close close => EncodeClose(writer, close),
+        SetRetention set => EncodeSetRetention(writer, set),
+        SetActive set => EncodeSetActive(writer, set),
+        Unlink or Describe or Ping => Handled.Yes,
+    };
+
+    private static Handled EncodeOpen(WireWriter writer, Open open)
+    {
+        Opener(writer, open.Opener);
+        writer.Bool(open.Create is not null);
+        if (open.Create is { } attributes)
+            writer.Attributes(attributes);
+        writer.U8(open.CompareRetention && open.TakesCurrentRetention ? (byte)2 : Convert.ToByte(open.CompareRetention));
+        writer.Bool(open.Reattach is not null);
+        if (open.Reattach is { } incarnation)
+            writer.Incarnation(incarnation);
+        return Handled.Yes;
+    }
+
+    private static Handled EncodeClose(WireWriter writer, Close close)
+    {
+        writer.Incarnation(close.Incarnation);
+        Opener(writer, close.Opener);
+        return Handled.Yes;
+    }
+
+    private static Handled EncodeSetRetention(WireWriter writer, SetRetention set)
+    {
+        writer.Incarnation(set.Incarnation);
+        writer.I64(set.Duration);
+        return Handled.Yes;
+    }
+
+    private static Handled EncodeSetActive(WireWriter writer, SetActive set)
+    {
+        writer.Incarnation(set.Incarnation);
+        writer.Host(set.Host);
+        return Handled.Yes;
+    }
+
+    private static CheckpointCommand DecodeCommand(string manifest, ref WireReader reader, long now)
     {
         var name = reader.Name();
         var number = reader.U64();
@@ -154,27 +173,42 @@ public static class CheckpointMessageCodec
         };
     }
 
-    private static void EncodeReply(WireWriter writer, IReply reply)
+    private static void EncodeReply(WireWriter writer, CheckpointReply reply)
     {
         writer.U64(reply.Number);
-        switch (reply)
-        {
-            case Opened opened:
-                writer.Incarnation(opened.Incarnation);
-                writer.Attributes(opened.Attributes);
-                break;
-            case Described described:
-                writer.Incarnation(described.Incarnation);
-                writer.I64(described.CreationTime);
-                writer.Attributes(described.Attributes);
-                writer.I64(described.RetentionDuration);
-                OpenerTable.Write(writer, [.. described.Openers.Select(opener => (described.Incarnation, opener))]);
-                break;
-            case Refused refused:
-                writer.U32((uint)refused.Status);
-                writer.Text(refused.Reason);
-                break;
-        }
+        EncodeFields(writer, reply);
+    }
+
+    private static Handled EncodeFields(WireWriter writer, CheckpointReply reply) => reply switch
+    {
+        Opened opened => EncodeOpened(writer, opened),
+        Described described => EncodeDescribed(writer, described),
+        Refused refused => EncodeRefused(writer, refused),
+        Done => Handled.Yes,
+    };
+
+    private static Handled EncodeOpened(WireWriter writer, Opened opened)
+    {
+        writer.Incarnation(opened.Incarnation);
+        writer.Attributes(opened.Attributes);
+        return Handled.Yes;
+    }
+
+    private static Handled EncodeDescribed(WireWriter writer, Described described)
+    {
+        writer.Incarnation(described.Incarnation);
+        writer.I64(described.CreationTime);
+        writer.Attributes(described.Attributes);
+        writer.I64(described.RetentionDuration);
+        OpenerTable.Write(writer, [.. described.Openers.Select(opener => (described.Incarnation, opener))]);
+        return Handled.Yes;
+    }
+
+    private static Handled EncodeRefused(WireWriter writer, Refused refused)
+    {
+        writer.U32((uint)refused.Status);
+        writer.Text(refused.Reason);
+        return Handled.Yes;
     }
 
     private static IReply DecodeReply(string manifest, ref WireReader reader)

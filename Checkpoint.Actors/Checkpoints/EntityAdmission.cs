@@ -36,7 +36,7 @@ internal sealed class EntityAdmission : ReceiveActor
     public EntityAdmission(HostId self, MemoryWatch memory, HostCounters counters, IActorRef region)
     {
         (_self, _memory, _counters, _region) = (self, memory, counters, region);
-        Receive<CheckpointProtocol.ICommand>(OnCommand);
+        Receive<CheckpointCommand>(OnCommand);
         Receive<ReplicaAgentProtocol.ViewServing>(OnView);
         Receive<CallRoll>(OnCallRoll);
         Receive<SessionRegistryProtocol.Present>(OnPresent);
@@ -52,7 +52,7 @@ internal sealed class EntityAdmission : ReceiveActor
 
     protected override void PreStart() => Context.Watch(_region);
 
-    private void OnCommand(CheckpointProtocol.ICommand command)
+    private void OnCommand(CheckpointCommand command)
     {
         var id = CheckpointEntityId.Of(command.Name);
         var isThere = _running.ContainsKey(id) || _starting.Contains(id);

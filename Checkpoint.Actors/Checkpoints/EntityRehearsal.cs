@@ -34,7 +34,7 @@ internal sealed class EntityRehearsal : ReceiveActor
         _opener = new CheckpointProtocol.Opener(self, default, 1, OpenFlags.Create | OpenFlags.Write);
 
         Receive<ReplicaAgentProtocol.GetLive>(ask => Sender.Tell(new ReplicaAgentProtocol.Live(ask.Number, AisStatus.Ok, null, 1, [self], [.. _lives])));
-        Receive<ReplicaAgentProtocol.ICommand>(OnAgentCommand);
+        Receive<ReplicaAgentProtocol.AgentCommand>(OnAgentCommand);
         Receive<SessionRegistryProtocol.RollCall>(call => Sender.Tell(new SessionRegistryProtocol.Present(call.Name, call.Term, call.Number, self, 1, [])));
         Receive<CheckpointProtocol.IReply>(OnReply);
         Receive<Terminated>(_ => Context.Stop(Self));
@@ -53,7 +53,7 @@ internal sealed class EntityRehearsal : ReceiveActor
 
     protected override void PostStop() => _over.TrySetResult();
 
-    private void OnAgentCommand(ReplicaAgentProtocol.ICommand command)
+    private void OnAgentCommand(ReplicaAgentProtocol.AgentCommand command)
     {
         var control = command as ReplicaAgentProtocol.Control;
         if (control?.Body is ControlBody.Create)

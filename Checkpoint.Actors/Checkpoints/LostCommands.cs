@@ -16,7 +16,7 @@ internal sealed class LostCommands : ReceiveActor
     /// <param name="admission">It may have counted the command as the start of an entity.</param>
     public LostCommands(ActorPath shard, IActorRef admission, HostCounters counters) => Receive<DeadLetter>(letter =>
     {
-        if (letter.Message is not CheckpointProtocol.ICommand command || !shard.Equals(letter.Recipient.Path.Parent))
+        if (letter.Message is not CheckpointCommand command || !shard.Equals(letter.Recipient.Path.Parent))
             return;
         admission.Tell(new EntityAdmission.Started(letter.Recipient.Path.Name));
         var why = counters.JournalFailure is { } failure ? $"the journal failed: {failure}" : "the checkpoint's owner stopped before it began the call";

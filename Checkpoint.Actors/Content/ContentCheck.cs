@@ -94,7 +94,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         ContentOp.Patch patch => Patch(patch),
         ContentOp.Corrupt corrupt => Present(corrupt.Id) ?? ContentResult.Ok,
         ContentOp.ExpireSections => ContentResult.Ok, // Asks again, section by section, when it is applied.
-        _ => throw SectionOps.Unknown(op),
+        ContentOp.Transaction or ContentOp.IfUnchanged or ContentOp.DeleteEphemeral => throw SectionOps.Unknown(op),
     };
 
     private ContentResult Create(ContentOp.CreateSection create)

@@ -57,7 +57,7 @@ public readonly record struct CallOrigin(CallKind Kind, long BeganAt)
         SessionProtocol.Track or SessionProtocol.ScanLocal or SessionProtocol.ReportMissedChanges => CallKind.Track,
         SessionProtocol.CatchUp => CallKind.Track,
         SessionProtocol.FindOwner => CallKind.FindOwner,
-        _ => CallKind.Administration,
+        SessionProtocol.RaiseLimits or SessionProtocol.AdministrationCommand => CallKind.Administration,
     };
 
     private static CallKind KindOf(ContentOp op) => op switch
@@ -70,6 +70,6 @@ public readonly record struct CallOrigin(CallKind Kind, long BeganAt)
         ContentOp.Transaction => CallKind.Transaction,
         ContentOp.DeleteSection => CallKind.SectionDelete,
         ContentOp.SetExpiration => CallKind.SetExpiration,
-        _ => CallKind.Administration,
+        ContentOp.Patch or ContentOp.Corrupt or ContentOp.ExpireSections or ContentOp.DeleteEphemeral => CallKind.Administration,
     };
 }

@@ -65,9 +65,9 @@ internal sealed class AgentErrands
 
     /// <summary>The commands to send: those never sent, and with <paramref name="again"/> those without a confirmation too.</summary>
     /// <param name="deadline">Of each command, in the agent's monotonic time.</param>
-    public List<ICommand> Due(CheckpointState state, bool again, long deadline, Func<ulong> number)
+    public List<AgentCommand> Due(CheckpointState state, bool again, long deadline, Func<ulong> number)
     {
-        List<ICommand> due = [];
+        List<AgentCommand> due = [];
         foreach (var errand in _open.Where(entry => again || entry.Value is null).Select(entry => entry.Key).ToList())
         {
             var life = state.Lives.GetValueOrDefault(errand.Incarnation);

@@ -16,14 +16,14 @@ internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<
     private Pending? _current;
 
     /// <summary>Under way, and somebody waits for its answer.</summary>
-    public CheckpointProtocol.ICommand? Current => _current?.Command;
+    public CheckpointCommand? Current => _current?.Command;
 
     public bool AnyWaits => _waiting.Count > 0;
 
     public bool AnyClientWaits => _waiting.Any(pending => pending.Command is not CheckpointProtocol.Ping);
 
     /// <summary>A copy of a command that is known gets that one's answer, now or with it.</summary>
-    public bool IsCopy(CheckpointProtocol.ICommand command, object caller)
+    public bool IsCopy(CheckpointCommand command, object caller)
     {
         if (_answers.Of(command) is { } first)
         {
@@ -37,7 +37,7 @@ internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<
         return true;
     }
 
-    public void Add(CheckpointProtocol.ICommand command, object caller)
+    public void Add(CheckpointCommand command, object caller)
     {
         if (_waiting.Count >= countMax)
             answer(caller, new CheckpointProtocol.Refused(
@@ -47,7 +47,7 @@ internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<
     }
 
     /// <summary>The next one is under way from now on; null when none waits.</summary>
-    public CheckpointProtocol.ICommand? Begin()
+    public CheckpointCommand? Begin()
     {
         if (_waiting.First is not { } first)
             return null;
@@ -82,7 +82,7 @@ internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<
     /// <summary>Their callers gave them up; they must not keep others out.</summary>
     public void RefuseExpired(long now, string reason) => RefuseWaiting(command => command.Deadline <= now, reason);
 
-    private void RefuseWaiting(Func<CheckpointProtocol.ICommand, bool> isRefused, string reason)
+    private void RefuseWaiting(Func<CheckpointCommand, bool> isRefused, string reason)
     {
         foreach (var pending in _waiting.Where(pending => isRefused(pending.Command)).ToList())
         {
@@ -97,14 +97,14 @@ internal sealed class CommandQueue(int countMax, RefusedUnlinks refused, Action<
             answer(pending.Caller, reply);
     }
 
-    private sealed class Pending(CheckpointProtocol.ICommand command, object caller)
+    private sealed class Pending(CheckpointCommand command, object caller)
     {
-        public CheckpointProtocol.ICommand Command => command;
+        public CheckpointCommand Command => command;
 
         public object Caller => caller;
 
         public int Copies { get; set; } = 1;
 
-        public bool IsSame(CheckpointProtocol.ICommand other) => command.Asker == other.Asker && command.Number == other.Number;
+        public bool IsSame(CheckpointCommand other) => command.Asker == other.Asker && command.Number == other.Number;
     }
 }

@@ -6,18 +6,18 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Existence;
 
 /// <summary>What follows from a step of an <see cref="EntityMachine"/>; whoever drives it does it, in order.</summary>
-public abstract record EntityEffect
+public closed record EntityEffect
 {
     /// <param name="Caller">As in <see cref="EntityInput.Asked"/>.</param>
     public sealed record Reply(object Caller, CheckpointProtocol.IReply Message) : EntityEffect;
 
-    public sealed record ToAgent(ReplicaAgentProtocol.ICommand Command) : EntityEffect;
+    public sealed record ToAgent(ReplicaAgentProtocol.AgentCommand Command) : EntityEffect;
 
     /// <summary>To that host's session registry.</summary>
     public sealed record CallRoll(HostId Host, SessionRegistryProtocol.RollCall Call) : EntityEffect;
 
     /// <summary>All of these rows or none. Answered by <see cref="EntityInput.Stored"/> or <see cref="EntityInput.NotStored"/>, before any other input.</summary>
-    public sealed record Persist(IReadOnlyList<CheckpointEvents.IEvent> Rows) : EntityEffect;
+    public sealed record Persist(IReadOnlyList<CheckpointEvents.Event> Rows) : EntityEffect;
 
     /// <summary>Rows up to this sequence are not needed any more. Answered by <see cref="EntityInput.RowsDeleted"/>.</summary>
     public sealed record DeleteRows(long ToSequence) : EntityEffect;

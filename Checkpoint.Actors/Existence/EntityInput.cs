@@ -8,14 +8,14 @@ namespace Checkpoint.Actors.Existence;
 /// Everything that can happen to an <see cref="EntityMachine"/>. Inputs are taken one at a time, in the order in which they happened; between
 /// <see cref="EntityEffect.Persist"/> and its outcome all others are held back, as Akka.Persistence does it.
 /// </summary>
-public abstract record EntityInput
+public closed record EntityInput
 {
     /// <summary>The first one: what the journal has of the name, with the rows' numbers.</summary>
     /// <param name="LastSequence">Of the last row that was ever written; 0 when there was none. Rows that were deleted count.</param>
-    public sealed record Recovered(IReadOnlyList<(long Sequence, CheckpointEvents.IEvent Row)> Rows, long LastSequence) : EntityInput;
+    public sealed record Recovered(IReadOnlyList<(long Sequence, CheckpointEvents.Event Row)> Rows, long LastSequence) : EntityInput;
 
     /// <param name="Caller">Opaque; given back in <see cref="EntityEffect.Reply"/>.</param>
-    public sealed record Asked(CheckpointProtocol.ICommand Command, object Caller) : EntityInput;
+    public sealed record Asked(CheckpointCommand Command, object Caller) : EntityInput;
 
     /// <summary>Answer to <see cref="EntityEffect.ToAgent"/>. It may stay away.</summary>
     public sealed record FromAgent(ReplicaAgentProtocol.IReply Reply) : EntityInput;

@@ -53,7 +53,7 @@ internal sealed partial class EntityMachine
     /// <summary>
     /// A program's call can switch the replicas and then fail to reach the journal. The former host must not get the role back after that.
     /// </summary>
-    private IEnumerable<IEvent> UnrecordedActives(ReplicaAgentProtocol.Live live)
+    private IEnumerable<Event> UnrecordedActives(ReplicaAgentProtocol.Live live)
     {
         foreach (var held in live.Held)
         {

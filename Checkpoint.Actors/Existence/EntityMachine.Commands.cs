@@ -8,7 +8,7 @@ namespace Checkpoint.Actors.Existence;
 /// <summary>What callers ask for. Each ends in exactly one reply, after the journal and, where it says so, after the replicas.</summary>
 internal sealed partial class EntityMachine
 {
-    private IEnumerable<Wait?> Do(CheckpointProtocol.ICommand command)
+    private IEnumerable<Wait?> Do(CheckpointCommand command)
     {
         if (command.Origin is { Id: var request } && State.Requests.IsGivenUp(request))
         {
@@ -56,37 +56,32 @@ internal sealed partial class EntityMachine
             yield return wait;
     }
 
-    private IEnumerable<Wait?> Execute(CheckpointProtocol.ICommand command, ReplicaAgentProtocol.Live live)
+    private IEnumerable<Wait?> Execute(CheckpointCommand command, ReplicaAgentProtocol.Live live) => command switch
     {
-        switch (command)
-        {
-            case CheckpointProtocol.Close close:
-                return Close(close);
-            case CheckpointProtocol.Describe:
-                Describe();
-                return [];
-            case CheckpointProtocol.Ping:
-                RequestRecheck();
-                Done();
-                return [];
-        }
+        CheckpointProtocol.Close close => Close(close),
+        CheckpointProtocol.Describe => Describe(),
+        CheckpointProtocol.Ping => Ping(),
+        { IsRepeated: true } when !CanRememberRequest() => Refused(
+            AisStatus.TryAgain,
+            $"{State.Requests.Count} requests of this name may still be repeated; the limit is {RequestMemory.CountMax}"),
+        CheckpointProtocol.Open open => Open(open, live),
+        CheckpointProtocol.Unlink unlink => Unlink(unlink),
+        CheckpointProtocol.SetRetention set => SetRetention(set),
+        CheckpointProtocol.SetActive set => SetActive(set),
+    };
 
-        if (command.IsRepeated && State.Requests.Count >= RequestMemory.CountMax)
+    private bool CanRememberRequest()
+    {
+        if (State.Requests.Count >= RequestMemory.CountMax)
             State = State.Forget(_now);
-        if (command.IsRepeated && State.Requests.Count >= RequestMemory.CountMax)
-        {
-            Refuse(AisStatus.TryAgain, $"{State.Requests.Count} requests of this name may still be repeated; the limit is {RequestMemory.CountMax}");
-            return [];
-        }
+        return State.Requests.Count < RequestMemory.CountMax;
+    }
 
-        return command switch
-        {
-            CheckpointProtocol.Open open => Open(open, live),
-            CheckpointProtocol.Unlink unlink => Unlink(unlink),
-            CheckpointProtocol.SetRetention set => SetRetention(set),
-            CheckpointProtocol.SetActive set => SetActive(set),
-            _ => throw new InvalidOperationException($"no rule executes {command.GetType().Name}"),
-        };
+    private IEnumerable<Wait?> Ping()
+    {
+        RequestRecheck();
+        Done();
+        return [];
     }
 
     private IEnumerable<Wait?> Open(CheckpointProtocol.Open open, ReplicaAgentProtocol.Live live)
@@ -100,16 +95,13 @@ internal sealed partial class EntityMachine
         else if (State.OpenedBy(key) is { } joined)
             Opened(joined.Id, open.Opener); // Asked again: the first answer was lost on its way.
         else
-            switch (_followers.Refusal(State, open, _now) ?? Ledger.Vacated(State, open).Decide(open, replica))
+            return (_followers.Refusal(State, open, _now) ?? Ledger.Vacated(State, open).Decide(open, replica)) switch
             {
-                case CheckpointDecision.Refuse refuse:
-                    Refuse(refuse.Status, refuse.Reason);
-                    break;
-                case CheckpointDecision.Create create:
-                    return Create(open, create.Attributes);
-                case CheckpointDecision.Join join:
-                    return Join(open, join, live);
-            }
+                CheckpointDecision.Refuse refuse => Refused(refuse.Status, refuse.Reason),
+                CheckpointDecision.Create create => Create(open, create.Attributes),
+                CheckpointDecision.Join join => Join(open, join, live),
+                CheckpointDecision.Record => throw new InvalidOperationException("An open is refused, creates or joins."),
+            };
 
         return [];
     }
@@ -259,25 +251,32 @@ internal sealed partial class EntityMachine
         Done();
     }
 
-    private void Describe()
+    private IEnumerable<Wait?> Describe()
     {
         if (State.Linked is { } life)
             Answer(n => new CheckpointProtocol.Described(
                 n, life.Id, life.CreationTime, life.Attributes, life.RetentionDuration, [.. life.Openers.Values.Where(IsShown)]));
         else
             Refuse(AisStatus.NotExist, $"no checkpoint {Name}");
+        return [];
     }
 
     private bool IsShown(CheckpointProtocol.Opener opener) => Ledger.IsShown(State, opener, _now);
 
     /// <returns>What is to be recorded; null when the command is refused.</returns>
-    private IReadOnlyList<IEvent>? Decided(CheckpointDecision decision)
+    private IReadOnlyList<Event>? Decided(CheckpointDecision decision)
     {
         if (decision is CheckpointDecision.Record record)
             return record.Events;
         var refuse = (CheckpointDecision.Refuse)decision;
         Refuse(refuse.Status, refuse.Reason);
         return null;
+    }
+
+    private IEnumerable<Wait?> Refused(AisStatus status, string reason)
+    {
+        Refuse(status, reason);
+        return [];
     }
 
     private void Done() => Answer(n => new CheckpointProtocol.Done(n));

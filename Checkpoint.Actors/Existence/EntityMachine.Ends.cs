@@ -48,7 +48,7 @@ internal sealed partial class EntityMachine
     /// What somebody may come back to stays until <see cref="CloseOrphans"/>, and a close does not free its name. Nor does the journal
     /// say that it is closed: a later run would not wait for anybody, and end its retention.
     /// </summary>
-    private IReadOnlyList<IEvent> Spared(IReadOnlyList<IEvent> rows) => [.. rows.SelectMany(row => row switch
+    private IReadOnlyList<Event> Spared(IReadOnlyList<Event> rows) => [.. rows.SelectMany(row => row switch
     {
         Deleted { Reason: DeletionReason.Closed, Incarnation: var id } when Ledger.IsAwaited(id) && !IsUnlinked(id) => [],
         Deleted deleted when Ledger.IsAwaited(deleted.Incarnation) => Hidden(State.Lives[deleted.Incarnation], deleted),
@@ -56,7 +56,7 @@ internal sealed partial class EntityMachine
         _ => [row],
     })];
 
-    private static IEnumerable<IEvent> Hidden(CheckpointLife life, Deleted deleted)
+    private static IEnumerable<Event> Hidden(CheckpointLife life, Deleted deleted)
     {
         if (life.ClosedAt is not null)
             yield return new OpenedFirst(life.Id);
@@ -87,6 +87,6 @@ internal sealed partial class EntityMachine
         return Ledger.AnyInFlight;
     }
 
-    private IReadOnlyList<IEvent> RetentionEnds() =>
+    private IReadOnlyList<Event> RetentionEnds() =>
         Ledger.AnyInFlight || IsInRestoreGrace ? [] : Spared(State.DecideRetentionEnds(_now).Events);
 }

@@ -169,7 +169,7 @@ internal sealed partial class EntityMachine
     private bool WouldHideLoss(ReplicaAgentProtocol.Live live) =>
         IsCountingLosses() && !ServiceCheckpoints.TreatmentOf(Name!).IsDisposable && !State.Lives.Keys.All(live.Incarnations.Contains);
 
-    private IReadOnlyList<IEvent> Compare(ReplicaAgentProtocol.Live live)
+    private IReadOnlyList<Event> Compare(ReplicaAgentProtocol.Live live)
     {
         _errands.DeleteAgain(live.Incarnations);
         var isSame = live.Incarnations.Count == State.Lives.Count && live.Incarnations.All(State.Lives.ContainsKey); // As before nearly every command.

@@ -63,17 +63,18 @@ internal sealed partial class EntityMachine
             : AisTime.End;
 
     /// <summary>No roll call reaches a host that has stopped, so only a note can tell the next run what is open there.</summary>
-    private void Leave()
+    private Handled Leave()
     {
         var mayNote = State.OpenerCount is > 0 and <= EntityNote.OpenersMax && Ledger.Awaited.Count == 0 && _commands.Current is null;
         if (Phase != EntityPhase.Ready || _view.Hosts.Count == 1 || !mayNote)
         {
             Move();
-            return;
+            return Handled.Yes;
         }
 
         _leaveAt = Math.Min(_leaveAt, After(LeavePatience));
         _commands.RefuseWaiting(MovingText);
+        return Handled.Yes;
     }
 
     private IEnumerable<Wait?> LeaveWithoutNote()
@@ -164,7 +165,7 @@ internal sealed partial class EntityMachine
     /// <summary>
     /// The replicas measured the retention with monotonic clocks. The journal's time may come from a host whose clock offset is unknown.
     /// </summary>
-    private List<IEvent> RetentionsBy(Dictionary<IncarnationId, ReplicaAgentProtocol.HeldNote> notes) => [.. State.Lives.Values
+    private List<Event> RetentionsBy(Dictionary<IncarnationId, ReplicaAgentProtocol.HeldNote> notes) => [.. State.Lives.Values
         .Where(life => life is { Unlinked: false, RetentionEnd: not AisTime.End } && notes[life.Id].WakeAt is not AisTime.End and var end
             && Math.Abs(Saturating.Subtract(end, life.RetentionEnd)) > RetentionTolerance)
         .Select(life => new ClosedLast(life.Id, notes[life.Id].WakeAt - life.RetentionDuration))];

@@ -22,7 +22,7 @@ internal sealed partial class EntityMachine
     /// <param name="ifRefused">
     /// The same when it is sure that the journal has nothing: <paramref name="ifLost"/>, but TRY_AGAIN where nothing else was done before.
     /// </param>
-    private Wait.Rows? Record(IReadOnlyList<IEvent> rows, AisStatus ifLost, AisStatus? ifRefused = null)
+    private Wait.Rows? Record(IReadOnlyList<Event> rows, AisStatus ifLost, AisStatus? ifRefused = null)
     {
         if (rows.Count == 0)
             return null;
@@ -36,20 +36,7 @@ internal sealed partial class EntityMachine
         {
             State = State.Apply(row);
             _memory.Add(row);
-            switch (row)
-            {
-                case Deleted { Reason: DeletionReason.Lost } lost:
-                    _errands.Forget(lost.Incarnation);
-                    Ledger.OnDeleted(lost.Incarnation);
-                    break;
-                case Deleted deleted:
-                    _errands.Delete(deleted.Incarnation);
-                    Ledger.OnDeleted(deleted.Incarnation);
-                    break;
-                case Unlinked unlinked:
-                    _errands.MarkUnlinked(unlinked.Incarnation);
-                    break;
-            }
+            OnStored(row);
         }
 
         _rows += stored.Events.Count;
@@ -57,7 +44,35 @@ internal sealed partial class EntityMachine
         _wait = null;
     }
 
-    private void OnNotStored(Wait.Rows rows, EntityInput.NotStored failure)
+    private Handled OnStored(Event row) => row switch
+    {
+        Deleted { Reason: DeletionReason.Lost } lost => TakeLost(lost),
+        Deleted deleted => TakeDeleted(deleted),
+        Unlinked unlinked => TakeUnlinked(unlinked),
+        TermStarted or Created or RetentionSet or OpenedFirst or ClosedLast or ActiveNamed or Kept => Handled.Yes,
+    };
+
+    private Handled TakeLost(Deleted lost)
+    {
+        _errands.Forget(lost.Incarnation);
+        Ledger.OnDeleted(lost.Incarnation);
+        return Handled.Yes;
+    }
+
+    private Handled TakeDeleted(Deleted deleted)
+    {
+        _errands.Delete(deleted.Incarnation);
+        Ledger.OnDeleted(deleted.Incarnation);
+        return Handled.Yes;
+    }
+
+    private Handled TakeUnlinked(Unlinked unlinked)
+    {
+        _errands.MarkUnlinked(unlinked.Incarnation);
+        return Handled.Yes;
+    }
+
+    private Handled OnNotStored(Wait.Rows rows, EntityInput.NotStored failure)
     {
         _mayHaveWritten = !failure.IsUnwritten;
         if (failure is { IsUnwritten: true, IsFull: true } && _commands.Current is CheckpointProtocol.Open && rows.Events[^1] is Created)
@@ -66,6 +81,7 @@ internal sealed partial class EntityMachine
             Refuse(AisStatus.TryAgain, failure.Reason);
         else
             AnswerUnknown(failure.Reason);
+        return Handled.Yes;
     }
 
     /// <summary>Whoever asks again hears it from the next run, which knows by the journal whether it was done; only others are told TIMEOUT.</summary>
@@ -78,7 +94,7 @@ internal sealed partial class EntityMachine
     }
 
     /// <summary>One question to the agent at a time; <see cref="_reply"/> is its answer.</summary>
-    private Wait.Answer Ask(Func<ulong, ReplicaAgentProtocol.ICommand> command, long until)
+    private Wait.Answer Ask(Func<ulong, ReplicaAgentProtocol.AgentCommand> command, long until)
     {
         _effects.Add(new EntityEffect.ToAgent(command(++_number)));
         return new Wait.Answer(_number, until);
@@ -110,7 +126,7 @@ internal sealed partial class EntityMachine
     /// <param name="Until">From then on nobody waits any longer; <see cref="AisTime.End"/> is never.</param>
     private abstract record Wait(long Until)
     {
-        public sealed record Rows(IReadOnlyList<IEvent> Events, AisStatus IfLost, AisStatus IfRefused) : Wait(AisTime.End);
+        public sealed record Rows(IReadOnlyList<Event> Events, AisStatus IfLost, AisStatus IfRefused) : Wait(AisTime.End);
 
         /// <summary>Of the agent.</summary>
         public sealed record Answer(ulong Number, long Until) : Wait(Until);

@@ -1,5 +1,6 @@
 using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Replication;
+using Checkpoint.Actors.Sessions;
 using Checkpoint.Protocol;
 using static Checkpoint.Actors.Existence.CheckpointEvents;
 
@@ -115,44 +116,64 @@ internal sealed partial class EntityMachine
         return _effects;
     }
 
-    private void Take(EntityInput input)
+    private Handled Take(EntityInput input) => input switch
     {
-        switch (input)
-        {
-            case EntityInput.Recovered recovered:
-                Recover(recovered);
-                break;
-            case EntityInput.Asked asked:
-                Take(asked.Command, asked.Caller);
-                break;
-            case EntityInput.FromAgent { Reply: var reply } when _wait is Wait.Answer answer && answer.Number == reply.Number:
-                (_reply, _wait) = (reply, null);
-                break;
-            case EntityInput.FromAgent { Reply: var reply } when _errands.Take(reply) && _errands.IsEmpty:
-                _errandsAt = AisTime.End;
-                break;
-            case EntityInput.FromSessions { Present: var present }:
-                Take(present);
-                break;
-            case EntityInput.InView { View: var view }:
-                Take(view);
-                break;
-            case EntityInput.Stored:
-                OnStored((Wait.Rows)_wait!);
-                break;
-            case EntityInput.NotStored failure:
-                OnNotStored((Wait.Rows)_wait!, failure);
-                break;
-            case EntityInput.RowsDeleted deleted when _wait is Wait.Deletion deletion && deletion.ToSequence == deleted.ToSequence:
-                _wait = null;
-                break;
-            case EntityInput.Leave:
-                Leave();
-                break;
-            case EntityInput.Stopped:
-                OnStopped();
-                break;
-        }
+        EntityInput.Recovered recovered => Recover(recovered),
+        EntityInput.Asked asked => TakeAsked(asked),
+        EntityInput.FromAgent { Reply: var reply } when _wait is Wait.Answer answer && answer.Number == reply.Number => TakeReply(reply),
+        EntityInput.FromAgent { Reply: var reply } when _errands.Take(reply) && _errands.IsEmpty => EndErrands(),
+        EntityInput.FromSessions { Present: var present } => TakeFromSessions(present),
+        EntityInput.InView { View: var view } => TakeInView(view),
+        EntityInput.Stored => TakeStored(),
+        EntityInput.NotStored failure => OnNotStored((Wait.Rows)_wait!, failure),
+        EntityInput.RowsDeleted deleted when _wait is Wait.Deletion deletion && deletion.ToSequence == deleted.ToSequence =>
+            TakeRowsDeleted(),
+        EntityInput.Leave => Leave(),
+        EntityInput.Stopped => OnStopped(),
+        EntityInput.FromAgent or EntityInput.RowsDeleted => Handled.Yes, // No work waits for it.
+        EntityInput.Tick => Handled.Yes, // Each step lets the time pass.
+    };
+
+    private Handled TakeAsked(EntityInput.Asked asked)
+    {
+        Take(asked.Command, asked.Caller);
+        return Handled.Yes;
+    }
+
+    private Handled TakeReply(ReplicaAgentProtocol.IReply reply)
+    {
+        (_reply, _wait) = (reply, null);
+        return Handled.Yes;
+    }
+
+    private Handled EndErrands()
+    {
+        _errandsAt = AisTime.End;
+        return Handled.Yes;
+    }
+
+    private Handled TakeFromSessions(SessionRegistryProtocol.Present present)
+    {
+        Take(present);
+        return Handled.Yes;
+    }
+
+    private Handled TakeInView(ReplicaAgentProtocol.ViewServing view)
+    {
+        Take(view);
+        return Handled.Yes;
+    }
+
+    private Handled TakeStored()
+    {
+        OnStored((Wait.Rows)_wait!);
+        return Handled.Yes;
+    }
+
+    private Handled TakeRowsDeleted()
+    {
+        _wait = null;
+        return Handled.Yes;
     }
 
     /// <summary>
@@ -160,7 +181,7 @@ internal sealed partial class EntityMachine
     /// again. No run has ever acted on it. Or the journal has lost the rows of the gap: then the state begins at the next row that needs none before it, and the
     /// replicas tell the rest (<see cref="RowHistory"/>).
     /// </summary>
-    private void Recover(EntityInput.Recovered recovered)
+    private Handled Recover(EntityInput.Recovered recovered)
     {
         var count = recovered.Rows.Reverse().TakeWhile((row, fromEnd) => row.Sequence == recovered.LastSequence - fromEnd).Count();
         State = recovered.Rows.TakeLast(count).SkipWhile(row => row.Row is not (TermStarted or Kept)).Aggregate(State, (state, row) => state.Apply(row.Row));
@@ -170,9 +191,10 @@ internal sealed partial class EntityMachine
         (Phase, _usedAt) = (EntityPhase.Dormant, _now);
         if (!State.IsAbsent)
             _work = Start().GetEnumerator();
+        return Handled.Yes;
     }
 
-    private void Take(CheckpointProtocol.ICommand command, object caller)
+    private void Take(CheckpointCommand command, object caller)
     {
         Name ??= command.Name;
         if (!Name.Equals(command.Name))
@@ -271,7 +293,7 @@ internal sealed partial class EntityMachine
     /// <summary>One row takes the place of all.</summary>
     private IEnumerable<Wait?> Shorten()
     {
-        IEvent[] rows = [State.Forget(_now).Keep(), .. _memory.Forget(_errands.Deletions.Take(_options.JournalRowsMax / 2))];
+        Event[] rows = [State.Forget(_now).Keep(), .. _memory.Forget(_errands.Deletions.Take(_options.JournalRowsMax / 2))];
         yield return Record(rows, AisStatus.TryAgain);
         _effects.Add(new EntityEffect.DeleteRows(_lastSequence - rows.Length));
         _rows = rows.Length;
@@ -324,7 +346,7 @@ internal sealed partial class EntityMachine
         _commands.RefuseWaiting(MovingText);
     }
 
-    private void OnStopped()
+    private Handled OnStopped()
     {
         AnswerUnknown("the checkpoint's owner stopped during the call");
         _commands.RefuseWaiting(MovingText);
@@ -332,6 +354,7 @@ internal sealed partial class EntityMachine
         if (Name is not null && !_isPassivated && (_rows > 0 || !_errands.IsEmpty || _mayHaveWritten))
             _effects.Add(new EntityEffect.Wake(Name));
         Phase = EntityPhase.Ended;
+        return Handled.Yes;
     }
 
     private long After(TimeSpan time) => After(time, _now);

@@ -250,7 +250,7 @@ internal sealed class OpenerLedger(GracePeriods grace, EndedPrograms? ended)
 
     /// <summary>A retry of an open has created a checkpoint after an unlink, although the program has got the one before it.</summary>
     /// <param name="taken">The incarnation that the program has.</param>
-    public IEnumerable<IEvent> NeedlessCreation(IncarnationId taken, CheckpointProtocol.Opener opener) => _soleCreators
+    public IEnumerable<Event> NeedlessCreation(IncarnationId taken, CheckpointProtocol.Opener opener) => _soleCreators
         .Where(created => taken != default && created.Key != taken && created.Value == OpenerKey.Of(opener))
         .Select(created => new Deleted(created.Key, DeletionReason.NotCreated));
 

@@ -15,11 +15,11 @@ internal sealed class RecentAnswers(RefusedUnlinks refused)
     private readonly Queue<RequestId> _order = [];
     private readonly Dictionary<RequestId, CheckpointProtocol.IReply> _answers = [];
 
-    public CheckpointProtocol.IReply? Of(CheckpointProtocol.ICommand command) =>
+    public CheckpointProtocol.IReply? Of(CheckpointCommand command) =>
         command.IsRepeated ? _answers.GetValueOrDefault(new RequestId(command.Asker, command.Number)) : null;
 
     /// <summary>Not TRY_AGAIN, which says that it was not done and may be; nor what only tells how things are.</summary>
-    public void Add(CheckpointProtocol.ICommand command, CheckpointProtocol.IReply reply)
+    public void Add(CheckpointCommand command, CheckpointProtocol.IReply reply)
     {
         var request = new RequestId(command.Asker, command.Number);
         if (!command.IsRepeated || reply.Status == AisStatus.TryAgain || command is CheckpointProtocol.Describe or CheckpointProtocol.Ping

@@ -21,34 +21,52 @@ internal sealed class RowHistory
     /// <summary>The newest incarnation that a row created, even if it is deleted by now, and its creation time.</summary>
     public (IncarnationId Incarnation, long CreationTime)? LastCreated { get; private set; }
 
-    public void Add(IEvent row)
+    public Handled Add(Event row) => row switch
     {
-        switch (row)
-        {
-            case Created created:
-                Note(created.Incarnation, created.CreationTime, created.Attributes.RetentionDuration);
-                break;
-            case Kept kept:
-                foreach (var life in kept.Incarnations)
-                    Note(life.Incarnation, life.CreationTime, life.RetentionDuration);
-                break;
-            case RetentionSet set:
-                _retentions.Add((set.Incarnation, set.Duration));
-                break;
-            case Deleted { Reason: DeletionReason.Lost } lost:
-                _lost.Add(lost.Incarnation);
-                break;
-            case Deleted deleted:
-                _deleted[deleted.Incarnation] = deleted.Reason;
-                break;
-        }
+        Created created => AddCreated(created),
+        Kept kept => AddKept(kept),
+        RetentionSet set => AddRetentionSet(set),
+        Deleted { Reason: DeletionReason.Lost } lost => AddLost(lost),
+        Deleted deleted => AddDeleted(deleted),
+        TermStarted or OpenedFirst or ClosedLast or ActiveNamed or Unlinked => Handled.Yes,
+    };
+
+    private Handled AddCreated(Created created)
+    {
+        Note(created.Incarnation, created.CreationTime, created.Attributes.RetentionDuration);
+        return Handled.Yes;
+    }
+
+    private Handled AddKept(Kept kept)
+    {
+        foreach (var life in kept.Incarnations)
+            Note(life.Incarnation, life.CreationTime, life.RetentionDuration);
+        return Handled.Yes;
+    }
+
+    private Handled AddRetentionSet(RetentionSet set)
+    {
+        _retentions.Add((set.Incarnation, set.Duration));
+        return Handled.Yes;
+    }
+
+    private Handled AddLost(Deleted lost)
+    {
+        _lost.Add(lost.Incarnation);
+        return Handled.Yes;
+    }
+
+    private Handled AddDeleted(Deleted deleted)
+    {
+        _deleted[deleted.Incarnation] = deleted.Reason;
+        return Handled.Yes;
     }
 
     /// <summary>Call this when the rows are deleted. Deletions that the replicas have not applied yet must stay in the journal.</summary>
     /// <returns>The rows of those deletions.</returns>
-    public IReadOnlyList<IEvent> Forget(IEnumerable<IncarnationId> beingDeleted)
+    public IReadOnlyList<Event> Forget(IEnumerable<IncarnationId> beingDeleted)
     {
-        IEvent[] kept = [.. beingDeleted.Select(id => new Deleted(id, _deleted.GetValueOrDefault(id, DeletionReason.Unknown)))];
+        Event[] kept = [.. beingDeleted.Select(id => new Deleted(id, _deleted.GetValueOrDefault(id, DeletionReason.Unknown)))];
         _deleted.Clear();
         _lost.Clear();
         _mentioned.Clear();
@@ -58,7 +76,8 @@ internal sealed class RowHistory
 
     /// <summary>The rows that the journal has lost, as far as they can be derived from the replicas.</summary>
     /// <param name="beingDeleted">Incarnations whose deletion this run has requested.</param>
-    public IReadOnlyList<IEvent> Missing(CheckpointState state, IReadOnlyList<ReplicaAgentProtocol.HeldIncarnation> held, IReadOnlySet<IncarnationId> beingDeleted)
+    public IReadOnlyList<Event> Missing(
+        CheckpointState state, IReadOnlyList<ReplicaAgentProtocol.HeldIncarnation> held, IReadOnlySet<IncarnationId> beingDeleted)
     {
         var living = held
             .Where(one => state.Lives.ContainsKey(one.State.Incarnation) || (!beingDeleted.Contains(one.State.Incarnation) && ShouldAdopt(one)))
@@ -78,7 +97,7 @@ internal sealed class RowHistory
         return !_deleted.ContainsKey(id) && (_lost.Contains(id) ? one is { IsEmpty: false, IsCatchingUp: false } : (!one.IsEmpty || _mentioned.Contains(id)));
     }
 
-    private IEnumerable<IEvent> Missing(CheckpointLife? life, IncarnationState replica, bool isLinked)
+    private IEnumerable<Event> Missing(CheckpointLife? life, IncarnationState replica, bool isLinked)
     {
         var id = replica.Incarnation;
         if (life is null)

@@ -10,7 +10,7 @@ namespace Checkpoint.Actors.Checkpoints;
 /// Of the monotonic clock of the host that it is on; <see cref="AisTime.End"/> is never. On the wire it is what remains of it
 /// (<see cref="CheckpointMessageCodec"/>), so hosts need not agree on the time.
 /// </param>
-public abstract record CheckpointCommand(CheckpointName Name, ulong Number, long Deadline) : CheckpointProtocol.ICommand
+public closed record CheckpointCommand(CheckpointName Name, ulong Number, long Deadline)
 {
     /// <summary>
     /// The session whose client asks, or another who numbers its own questions upward. The default value asks once and never again, and
@@ -43,7 +43,7 @@ public sealed record RequestOrigin(SessionId Asker, ulong Number, ulong Answered
 
 /// <summary>What every entity's reply carries.</summary>
 /// <param name="Number">The command's.</param>
-public abstract record CheckpointReply(ulong Number) : CheckpointProtocol.IReply
+public closed record CheckpointReply(ulong Number) : CheckpointProtocol.IReply
 {
     public abstract AisStatus Status { get; }
 }

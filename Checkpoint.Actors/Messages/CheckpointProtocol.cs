@@ -9,23 +9,6 @@ namespace Checkpoint.Actors.Checkpoints;
 /// </summary>
 public static class CheckpointProtocol
 {
-    public interface ICommand
-    {
-        CheckpointName Name { get; }
-
-        ulong Number { get; }
-
-        long Deadline { get; }
-
-        SessionId Asker { get; }
-
-        ulong AnsweredTo { get; }
-
-        bool IsRepeated { get; }
-
-        RequestOrigin? Origin { get; }
-    }
-
     public interface IReply
     {
         ulong Number { get; }

@@ -16,11 +16,11 @@ namespace Checkpoint.Actors.Replication;
 /// </summary>
 public static class ReplicaAgentProtocol
 {
-    public interface ICommand
-    {
-        /// <summary>Chosen by the sender to match the reply.</summary>
-        ulong Number { get; }
-    }
+    /// <param name="Number">Chosen by the sender to match the reply.</param>
+    public closed record AgentCommand(ulong Number);
+
+    /// <summary>A host that is out of the view, or has long had none, answers it with UNAVAILABLE.</summary>
+    public closed record ServedCommand(ulong Number) : AgentCommand(Number);
 
     public interface IReply
     {
@@ -36,7 +36,7 @@ public static class ReplicaAgentProtocol
     /// <summary>Orders a change; <see cref="ChangeAnswer"/> when the creation flags' promise is kept. A session's numbers only rise.</summary>
     /// <param name="Handle">Whose change it is, for tracking: the writing handle is not told its own changes.</param>
     public sealed record Change(
-        ulong Number, IncarnationId Incarnation, SessionId Session, ulong Handle, ContentOp Op, long Deadline) : ICommand
+        ulong Number, IncarnationId Incarnation, SessionId Session, ulong Handle, ContentOp Op, long Deadline) : ServedCommand(Number)
     {
         public PastExpiration Past { get; init; }
 
@@ -71,7 +71,8 @@ public static class ReplicaAgentProtocol
     /// Where the bytes of a read or a list are reserved before they are made; it goes back with the answer, and holds what an Ok answer has. Where it
     /// refuses them the answer is NO_MEMORY, to a list NO_RESOURCES. Null: not counted.
     /// </param>
-    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null) : ICommand
+    public sealed record Query(ulong Number, IncarnationId Incarnation, QueryBody Body, long Deadline, Reservation? Room = null)
+        : ServedCommand(Number)
     {
         /// <inheritdoc cref="HostMessage.Change.FollowsName"/>
         internal bool FollowsName { get; init; }
@@ -108,10 +109,10 @@ public static class ReplicaAgentProtocol
     /// Which mirrored checkpoints have new updates in their logs, or are gone, since the last such question? Only the host's one sender may
     /// ask. Answered by <see cref="MirroredList"/>, or by <see cref="Done"/> with a refusal.
     /// </summary>
-    internal sealed record ListMirrored(ulong Number, bool WantsAll) : ICommand;
+    internal sealed record ListMirrored(ulong Number, bool WantsAll) : ServedCommand(Number);
 
     /// <summary>Which of these has this host seen unlinked or deleted? Answered by <see cref="DeletedList"/>, or by a refusal.</summary>
-    internal sealed record ListDeleted(ulong Number, IReadOnlyList<IncarnationId> Candidates) : ICommand;
+    internal sealed record ListDeleted(ulong Number, IReadOnlyList<IncarnationId> Candidates) : ServedCommand(Number);
 
     internal sealed record DeletedList(ulong Number, IReadOnlyList<IncarnationId> Deleted) : IReply
     {
@@ -137,7 +138,7 @@ public static class ReplicaAgentProtocol
     /// The sender gets an <see cref="Update"/> for each stable update of the incarnation from now on, until it untracks or stops
     /// (the agent watches it). Answered by <see cref="Done"/>.
     /// </summary>
-    public record Track(ulong Number, IncarnationId Incarnation) : ICommand
+    public record Track(ulong Number, IncarnationId Incarnation) : ServedCommand(Number)
     {
         /// <inheritdoc cref="SessionProtocol.Track.OnlyForWaiters"/>
         public bool OnlyForWaiters { get; init; }
@@ -159,14 +160,15 @@ public static class ReplicaAgentProtocol
         public string? Reason => null;
     }
 
-    public sealed record Untrack(ulong Number, IncarnationId Incarnation) : ICommand;
+    public sealed record Untrack(ulong Number, IncarnationId Incarnation) : AgentCommand(Number);
 
     /// <summary>A session has refused a write that needs a higher limit. Answered by <see cref="Done"/>.</summary>
-    internal sealed record ReportRefusal(ulong Number, IncarnationId Incarnation, LimitSet Needed) : ICommand;
+    internal sealed record ReportRefusal(ulong Number, IncarnationId Incarnation, LimitSet Needed) : AgentCommand(Number);
 
     /// <summary>A session's C program misses callbacks. Answered by <see cref="Done"/>.</summary>
     /// <param name="Client">The program's name and process id.</param>
-    internal sealed record ReportMissedChanges(ulong Number, CheckpointName Name, string Client, MissedChangesCause Cause) : ICommand;
+    internal sealed record ReportMissedChanges(ulong Number, CheckpointName Name, string Client, MissedChangesCause Cause)
+        : AgentCommand(Number);
 
     /// <summary>Pushed to trackers, in order of <paramref name="Position"/>; a hole in the positions was an update without section changes.</summary>
     public sealed record Update(
@@ -191,7 +193,7 @@ public static class ReplicaAgentProtocol
     // ---- existence: from CheckpointActors ----
 
     /// <summary>Done for every host of the view before it is answered by <see cref="Done"/>. Idempotent: a repeated one is Ok.</summary>
-    public sealed record Control(ulong Number, IncarnationId Incarnation, ControlBody Body, long Deadline) : ICommand
+    public sealed record Control(ulong Number, IncarnationId Incarnation, ControlBody Body, long Deadline) : ServedCommand(Number)
     {
         /// <summary>
         /// Set on a <see cref="ControlBody.SetActive"/> that no program has asked for: the view in which the entity found no active
@@ -201,7 +203,7 @@ public static class ReplicaAgentProtocol
     }
 
     /// <summary>Which incarnations of this name this view has (full somewhere). Answered by <see cref="Live"/>, TRY_AGAIN before START.</summary>
-    public sealed record GetLive(ulong Number, CheckpointName Name) : ICommand;
+    public sealed record GetLive(ulong Number, CheckpointName Name) : ServedCommand(Number);
 
     /// <param name="Hosts">The hosts of that view: whom an entity's roll call asks. Empty when the status is not Ok.</param>
     public sealed record Live(
@@ -233,7 +235,7 @@ public static class ReplicaAgentProtocol
     public sealed record HeldNote(long Term, long WakeAt, IReadOnlyList<NotedOpener> Openers, long? LostAt);
 
     /// <summary>Which entities of the incarnations that are ordered here have to run before that time? Answered by <see cref="WakeUps"/>.</summary>
-    public sealed record GetWakeUps(ulong Number, long Before) : ICommand;
+    public sealed record GetWakeUps(ulong Number, long Before) : AgentCommand(Number);
 
     public sealed record WakeUps(ulong Number, IReadOnlyList<WakeUp> Due) : IReply
     {
@@ -255,7 +257,7 @@ public static class ReplicaAgentProtocol
     /// <summary>Answered by <see cref="AgentStatus"/>.</summary>
     /// <param name="ListsAll">Every incarnation is listed, which takes long where there are many.</param>
     /// <param name="Name">Otherwise only its incarnations are listed. The answer then lacks the alarms, the hosts' reports and the primaries' counts.</param>
-    public sealed record GetAgentStatus(ulong Number, bool ListsAll = true, CheckpointName? Name = null) : ICommand;
+    public sealed record GetAgentStatus(ulong Number, bool ListsAll = true, CheckpointName? Name = null) : AgentCommand(Number);
 
     /// <param name="JournalAway">The last attempt at the journal failed: what needs it waits.</param>
     public sealed record AgentStatus(
@@ -301,13 +303,13 @@ public static class ReplicaAgentProtocol
     }
 
     /// <summary>See <see cref="SessionProtocol.Upgrade"/>. Answered by <see cref="Done"/>.</summary>
-    public sealed record RaiseProtocol(ulong Number, long Deadline) : ICommand;
+    public sealed record RaiseProtocol(ulong Number, long Deadline) : ServedCommand(Number);
 
     /// <summary>An operator knows that these hosts are dead, or gives up the missing stores of these hosts. Answered by <see cref="Done"/>.</summary>
-    public sealed record DeclareDead(ulong Number, IReadOnlyList<HostId> Hosts) : ICommand;
+    public sealed record DeclareDead(ulong Number, IReadOnlyList<HostId> Hosts) : AgentCommand(Number);
 
     /// <summary>The same in figures, for who asks all the time: it costs no more with many checkpoints. Answered by <see cref="AgentFigures"/>.</summary>
-    public sealed record GetAgentFigures(ulong Number) : ICommand;
+    public sealed record GetAgentFigures(ulong Number) : AgentCommand(Number);
 
     /// <param name="Unheard">Hosts of the view of which nothing was heard for the detection time.</param>
     /// <param name="SetAside">Checkpoints of which this host has no content any more.</param>
@@ -402,7 +404,7 @@ public static class ReplicaAgentProtocol
     }
 
     /// <summary>Hands every orderer of this host over (graceful leave). Answered by <see cref="Done"/> when none is left, or at the deadline.</summary>
-    public sealed record DrainHost(ulong Number, long Deadline) : ICommand
+    public sealed record DrainHost(ulong Number, long Deadline) : AgentCommand(Number)
     {
         /// <summary>
         /// The active replicas that programs have set here only need a host that could take them over. Without the role, those programs
@@ -412,7 +414,7 @@ public static class ReplicaAgentProtocol
     }
 
     /// <summary>Answered by <see cref="Done"/> when this host's store has all that the host has applied, or when a commit has failed.</summary>
-    public sealed record SaveAll(ulong Number) : ICommand;
+    public sealed record SaveAll(ulong Number) : AgentCommand(Number);
 
     /// <summary>On the EventStream: a view that is not recovering has started here, so this host knows which checkpoints exist.</summary>
     public sealed record KnowsAll(long ViewNumber);

@@ -25,7 +25,7 @@ internal static class SectionOps
         ContentOp.Patch patch => patch.Id,
         ContentOp.Corrupt corrupt => corrupt.Id,
         ContentOp.IfUnchanged conditional => IdOf(conditional.Change),
-        _ => throw Unknown(op),
+        ContentOp.Write or ContentOp.Transaction or ContentOp.ExpireSections or ContentOp.DeleteEphemeral => throw Unknown(op),
     };
 
     /// <summary>The whole new content that a change gives its section, or null.</summary>

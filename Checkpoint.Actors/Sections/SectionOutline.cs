@@ -30,7 +30,7 @@ public readonly record struct SectionOutline(long Size, long ExpirationTime, boo
         ContentOp.Patch patch => before?.Patched(patch, sequence, wallTime),
         ContentOp.Corrupt => before is { } old ? old with { IsCorrupted = true, Sequence = sequence } : null,
         ContentOp.ExpireSections expire => SectionOps.IsDue(before, expire) ? null : before,
-        _ => throw SectionOps.Unknown(op),
+        ContentOp.Write or ContentOp.Transaction or ContentOp.IfUnchanged => throw SectionOps.Unknown(op),
     };
 
     /// <summary>After one element of a vector.</summary>

@@ -12,5 +12,5 @@ public sealed class RedisClients
     public Func<IEnumerable<Alarm>> Alarms { get; set; } = () => [];
 
     /// <summary>Takes the messages that are meant for the server.</summary>
-    public Action<PeerMessage> Receive { get; set; } = _ => { };
+    public Action<PeerMessage.ForRedis> Receive { get; set; } = _ => { };
 }

@@ -78,95 +78,89 @@ public sealed class Administration : ReceiveActor
             Begin(new NodeReport(_setup, status, nodes));
     }
 
-    private void Begin(NodeReport report)
+    private Handled Begin(NodeReport report) => _order.Command switch
     {
-        switch (_order.Command)
-        {
-            case SessionProtocol.GetNodeStatus:
-                Finish(AisStatus.Ok, body: report.NodeStatus(Cluster.Get(Context.System).State));
-                break;
-            case SessionProtocol.GetNodeLimits:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeLimits(_setup.Settings.NodeLimits));
-                break;
-            case SessionProtocol.GetNodeClocks:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeClocks(_status!.Clocks));
-                break;
-            case SessionProtocol.GetNodeLinks:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeLinks(_status!.Links));
-                break;
-            case SessionProtocol.GetNodeDelays:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeDelays(_status!.Delays));
-                break;
-            case SessionProtocol.GetNodeMissing:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeMissing(_nodes!.Missing));
-                break;
-            case SessionProtocol.GetNodeAlarms:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeAlarms([.. _status!.Alarms, .. _setup.Node.Redis.Alarms()]));
-                break;
-            case SessionProtocol.GetNodeHosts:
-                Finish(AisStatus.Ok, body: _status!.Hosts);
-                break;
-            case SessionProtocol.GetNodeRelays:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeRelays(_setup.Relay?.Name, _setup.Node.Counters.Relays));
-                break;
-            case SessionProtocol.GetNodeRedis:
-                Finish(AisStatus.Ok, body: _setup.Node.Redis.Report());
-                break;
-            case SessionProtocol.GetRedisRefusals:
-                Finish(AisStatus.Ok, body: _setup.Node.Redis.Refusals());
-                break;
-            case SessionProtocol.CloseUnused close:
-                CloseUnused(close.Name);
-                break;
-            case SessionProtocol.Upgrade upgrade:
-                Upgrade(upgrade.IsForced);
-                break;
-            case SessionProtocol.GetNodeLoss:
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeLoss(_setup.Node.Counters.LastLoss));
-                break;
-            case SessionProtocol.GetNodeStore store:
-                var level = store.Name is { } name ? report.Find(name)?.Level : null;
-                Finish(AisStatus.Ok, body: new SessionProtocol.NodeStore(_setup.Settings.StoreDirectory, _status!.Store, level ?? SaveLevel.Memory));
-                break;
-            case MirrorProtocol.MirrorCommand command:
-                new MirrorCommands(_setup, _status!, _order.Deadline, UnusedCloser()).RunAsync(command).PipeTo(
-                    Self,
-                    success: body => new Done(_order.Number, AisStatus.Ok, null, body),
-                    failure: cause => cause.GetBaseException() is CheckpointException refused
-                        ? new Done(_order.Number, refused.Status, refused.Reason, null)
-                        : new Done(_order.Number, AisStatus.Timeout, cause.Message, null));
-                break;
-            case SessionProtocol.GetTakeovers:
-                Finish(AisStatus.Ok, body: new SessionProtocol.Takeovers(_setup.Node.Machine?.Takeovers.Read() ?? []));
-                break;
-            case SessionProtocol.GetActivity:
-                Finish(AisStatus.Ok, body: report.Activity());
-                break;
-            case SessionProtocol.ListCheckpoints:
-                Finish(AisStatus.Ok, body: report.Checkpoints.List());
-                break;
-            case SessionProtocol.ListVersion3Checkpoints:
-                Finish(AisStatus.Ok, body: new SessionProtocol.CheckpointList([]));
-                break;
-            case SessionProtocol.ShowCheckpoint show:
-                _setup.Node.Checkpoints.Tell(new CheckpointProtocol.Describe(show.Name, _order.Number, _order.Deadline) { Asker = _setup.Id }, Self);
-                break;
-            case SessionProtocol.Drain drain:
-                Drain(drain.NodeName, drain.IsForced);
-                break;
-            case SessionProtocol.DeclareDead dead:
-                LivingHosts.FindAsync(Context.System, _setup.Node.Self, _status!, dead.Hosts).PipeTo(
-                    Self,
-                    success: living => new Probed(dead, living is null ? null : $"a host at {living.Address} answers a handshake: stop it first"),
-                    failure: cause => new Probed(dead, $"the hosts could not be probed: {cause.Message}"));
-                break;
-            case SessionProtocol.InjectFault fault:
-                Inject(fault, report);
-                break;
-            default:
-                Finish(AisStatus.NotSupported, $"{_order.Command.GetType().Name} is not known to this host");
-                break;
-        }
+        SessionProtocol.GetNodeStatus => Finish(AisStatus.Ok, body: report.NodeStatus(Cluster.Get(Context.System).State)),
+        SessionProtocol.GetNodeLimits => Finish(AisStatus.Ok, body: new SessionProtocol.NodeLimits(_setup.Settings.NodeLimits)),
+        SessionProtocol.GetNodeClocks => Finish(AisStatus.Ok, body: new SessionProtocol.NodeClocks(_status!.Clocks)),
+        SessionProtocol.GetNodeLinks => Finish(AisStatus.Ok, body: new SessionProtocol.NodeLinks(_status!.Links)),
+        SessionProtocol.GetNodeDelays => Finish(AisStatus.Ok, body: new SessionProtocol.NodeDelays(_status!.Delays)),
+        SessionProtocol.GetNodeMissing => Finish(AisStatus.Ok, body: new SessionProtocol.NodeMissing(_nodes!.Missing)),
+        SessionProtocol.GetNodeAlarms =>
+            Finish(AisStatus.Ok, body: new SessionProtocol.NodeAlarms([.. _status!.Alarms, .. _setup.Node.Redis.Alarms()])),
+        SessionProtocol.GetNodeHosts => Finish(AisStatus.Ok, body: _status!.Hosts),
+        SessionProtocol.GetNodeRelays =>
+            Finish(AisStatus.Ok, body: new SessionProtocol.NodeRelays(_setup.Relay?.Name, _setup.Node.Counters.Relays)),
+        SessionProtocol.GetNodeRedis => Finish(AisStatus.Ok, body: _setup.Node.Redis.Report()),
+        SessionProtocol.GetRedisRefusals => Finish(AisStatus.Ok, body: _setup.Node.Redis.Refusals()),
+        SessionProtocol.CloseUnused close => CloseUnused(close.Name),
+        SessionProtocol.Upgrade upgrade => DoUpgrade(upgrade),
+        SessionProtocol.GetNodeLoss => Finish(AisStatus.Ok, body: new SessionProtocol.NodeLoss(_setup.Node.Counters.LastLoss)),
+        SessionProtocol.GetNodeStore store => DoGetNodeStore(report, store),
+        MirrorProtocol.MirrorCommand command => DoMirrorCommand(command),
+        SessionProtocol.GetTakeovers =>
+            Finish(AisStatus.Ok, body: new SessionProtocol.Takeovers(_setup.Node.Machine?.Takeovers.Read() ?? [])),
+        SessionProtocol.GetActivity => Finish(AisStatus.Ok, body: report.Activity()),
+        SessionProtocol.ListCheckpoints => Finish(AisStatus.Ok, body: report.Checkpoints.List()),
+        SessionProtocol.ListVersion3Checkpoints => Finish(AisStatus.Ok, body: new SessionProtocol.CheckpointList([])),
+        SessionProtocol.ShowCheckpoint show => DoShowCheckpoint(show),
+        SessionProtocol.Drain drain => DoDrain(drain),
+        SessionProtocol.DeclareDead dead => DoDeclareDead(dead),
+        SessionProtocol.InjectFault fault => DoInjectFault(report, fault),
+        SessionProtocol.CompareReplicas or SessionProtocol.GetMembers or SessionProtocol.ReadSnapshot or SessionProtocol.ReadStale =>
+            throw new InvalidOperationException($"The session gives {_order.Command.GetType().Name} to another actor."),
+    };
+
+    private Handled DoUpgrade(SessionProtocol.Upgrade upgrade)
+    {
+        Upgrade(upgrade.IsForced);
+        return Handled.Yes;
+    }
+
+    private Handled DoGetNodeStore(NodeReport report, SessionProtocol.GetNodeStore store)
+    {
+        var level = store.Name is { } name ? report.Find(name)?.Level : null;
+        var body = new SessionProtocol.NodeStore(_setup.Settings.StoreDirectory, _status!.Store, level ?? SaveLevel.Memory);
+        return Finish(AisStatus.Ok, body: body);
+    }
+
+    private Handled DoMirrorCommand(MirrorProtocol.MirrorCommand command)
+    {
+        new MirrorCommands(_setup, _status!, _order.Deadline, UnusedCloser()).RunAsync(command).PipeTo(
+            Self,
+            success: body => new Done(_order.Number, AisStatus.Ok, null, body),
+            failure: cause => cause.GetBaseException() is CheckpointException refused
+                ? new Done(_order.Number, refused.Status, refused.Reason, null)
+                : new Done(_order.Number, AisStatus.Timeout, cause.Message, null));
+        return Handled.Yes;
+    }
+
+    private Handled DoShowCheckpoint(SessionProtocol.ShowCheckpoint show)
+    {
+        var describe = new CheckpointProtocol.Describe(show.Name, _order.Number, _order.Deadline) { Asker = _setup.Id };
+        _setup.Node.Checkpoints.Tell(describe, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoDrain(SessionProtocol.Drain drain)
+    {
+        Drain(drain.NodeName, drain.IsForced);
+        return Handled.Yes;
+    }
+
+    private Handled DoDeclareDead(SessionProtocol.DeclareDead dead)
+    {
+        LivingHosts.FindAsync(Context.System, _setup.Node.Self, _status!, dead.Hosts).PipeTo(
+            Self,
+            success: living => new Probed(dead, living is null ? null : $"a host at {living.Address} answers a handshake: stop it first"),
+            failure: cause => new Probed(dead, $"the hosts could not be probed: {cause.Message}"));
+        return Handled.Yes;
+    }
+
+    private Handled DoInjectFault(NodeReport report, SessionProtocol.InjectFault fault)
+    {
+        Inject(fault, report);
+        return Handled.Yes;
     }
 
     private void OnEntity(CheckpointProtocol.IReply reply)
@@ -212,10 +206,11 @@ public sealed class Administration : ReceiveActor
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.RaiseProtocol(_order.Number, deadline), Self);
     }
 
-    private void CloseUnused(CheckpointName name)
+    private Handled CloseUnused(CheckpointName name)
     {
         UnusedCloser()(name);
         Finish(AisStatus.Ok);
+        return Handled.Yes;
     }
 
     /// <summary>Any thread may call the result.</summary>
@@ -349,10 +344,11 @@ public sealed class Administration : ReceiveActor
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.Change(_order.Number, found.Incarnation, new SessionId(Guid.NewGuid()), 0, op, _order.Deadline), Self);
     }
 
-    private void Finish(AisStatus status, string? reason = null, SessionProtocol.Result? body = null)
+    private Handled Finish(AisStatus status, string? reason = null, SessionProtocol.Result? body = null)
     {
         _session.Tell(new Done(_order.Number, status, reason, body));
         Context.Stop(Self);
+        return Handled.Yes;
     }
 
     internal sealed record Done(ulong Number, AisStatus Status, string? Reason, SessionProtocol.Result? Body) : INoSerializationVerificationNeeded;

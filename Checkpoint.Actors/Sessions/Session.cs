@@ -378,70 +378,125 @@ public sealed class Session : ReceiveActor
             End($"the client does not take its answers: {_link.QueuedBytes} bytes wait");
     }
 
-    private void Perform(SessionEffect effect, SessionNow now)
+    private Handled Perform(SessionEffect effect, SessionNow now) => effect switch
     {
-        switch (effect)
-        {
-            case SessionEffect.ToClient send:
-                if (send.Message is SessionProtocol.Answer answer)
-                    Answered(answer, send.Call, now);
-                _link?.Send(send.Message);
-                break;
-            case SessionEffect.ToAgent ask:
-                _setup.Node.Agent.Tell(ask.Command, Self);
-                break;
-            case SessionEffect.Redeliver unfinished:
-                Self.Tell(unfinished.Reply);
-                break;
-            case SessionEffect.ToEntity ask:
-                _setup.Node.Checkpoints.Tell(ask.Command with { Asker = _setup.Id }, Self);
-                break;
-            case SessionEffect.Present present:
-                _setup.Openers.Set(present.Name, present.Open);
-                if (present.Open is { Incarnation: var incarnation, Opener: var opener } && incarnation != default)
-                    _link?.Direct?.Add(opener.Handle, incarnation, opener.Flags);
-                break;
-            case SessionEffect.Absent absent:
-                _setup.Openers.Remove(absent.Name, absent.Opener);
-                _link?.Direct?.Remove(absent.Opener.Handle);
-                break;
-            case SessionEffect.Owns owns:
-                _setup.Openers.Own(_setup.Id, owns.Incarnation);
-                break;
-            case SessionEffect.Administer { Command: SessionProtocol.CompareReplicas compare } order:
-                Compare(compare, order, Self);
-                break;
-            case SessionEffect.Administer { Command: SessionProtocol.GetMembers members } order:
-                _setup.Node.Members.Tell(new MemberDirectory.Question(Self, order.Number, members.After));
-                break;
-            case SessionEffect.Administer { Command: SessionProtocol.ReadSnapshot read } order:
-                _snapshots ??= Context.ActorOf(SnapshotReader.Props(_setup.Node));
-                _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline));
-                break;
-            case SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order:
-                _staleReads ??= Context.ActorOf(Stale.StaleReader.Props(_setup.Node, _room.Answers));
-                _staleReads.Tell(new Stale.StaleReader.Order(order.Number, read, order.Deadline));
-                break;
-            case SessionEffect.Administer order:
-                Context.ActorOf(Administration.Props(_setup, order, Self));
-                break;
-            case SessionEffect.Disconnect lost:
-                if (_setup.Relay is not null && lost.Handles.Count > 0)
-                    Keep(lost.Handles);
-                Disconnect(lost.Reason, lost.Handles.Count);
-                break;
-            case SessionEffect.Reattached again:
-                _setup.Node.KeptHandles?.Tell(new KeptHandles.Reattached(KeptHandles.KeyOf(_setup.Client, again.Incarnation, again.Flags)));
-                break;
-            case SessionEffect.Finished finished:
-                _setup.Openers.TakeOwned(_setup.Id);
-                if (finished.KeepsOpens)
-                    _setup.Registry.Tell(new SessionRegistry.KeepsOpens(), Self);
-                Context.Stop(Self);
-                break;
-            default:
-                throw new InvalidOperationException($"nobody performs {effect.GetType().Name}");
-        }
+        SessionEffect.ToClient send => DoToClient(now, send),
+        SessionEffect.ToAgent ask => DoToAgent(ask),
+        SessionEffect.Redeliver unfinished => DoRedeliver(unfinished),
+        SessionEffect.ToEntity ask => DoToEntity(ask),
+        SessionEffect.Present present => DoPresent(present),
+        SessionEffect.Absent absent => DoAbsent(absent),
+        SessionEffect.Owns owns => DoOwns(owns),
+        SessionEffect.Administer { Command: SessionProtocol.CompareReplicas compare } order => DoCompare(compare, order),
+        SessionEffect.Administer { Command: SessionProtocol.GetMembers members } order => AskForMembers(members, order),
+        SessionEffect.Administer { Command: SessionProtocol.ReadSnapshot read } order => ReadSnapshot(read, order),
+        SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order => ReadStale(read, order),
+        SessionEffect.Administer order => DoAdminister(order),
+        SessionEffect.Disconnect lost => DoDisconnect(lost),
+        SessionEffect.Reattached again => DoReattached(again),
+        SessionEffect.Finished finished => DoFinished(finished),
+    };
+
+    private Handled DoToClient(SessionNow now, SessionEffect.ToClient send)
+    {
+        if (send.Message is SessionProtocol.Answer answer)
+            Answered(answer, send.Call, now);
+        _link?.Send(send.Message);
+        return Handled.Yes;
+    }
+
+    private Handled DoToAgent(SessionEffect.ToAgent ask)
+    {
+        _setup.Node.Agent.Tell(ask.Command, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoRedeliver(SessionEffect.Redeliver unfinished)
+    {
+        Self.Tell(unfinished.Reply);
+        return Handled.Yes;
+    }
+
+    private Handled DoToEntity(SessionEffect.ToEntity ask)
+    {
+        _setup.Node.Checkpoints.Tell(ask.Command with { Asker = _setup.Id }, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoPresent(SessionEffect.Present present)
+    {
+        _setup.Openers.Set(present.Name, present.Open);
+        if (present.Open is { Incarnation: var incarnation, Opener: var opener } && incarnation != default)
+            _link?.Direct?.Add(opener.Handle, incarnation, opener.Flags);
+        return Handled.Yes;
+    }
+
+    private Handled DoAbsent(SessionEffect.Absent absent)
+    {
+        _setup.Openers.Remove(absent.Name, absent.Opener);
+        _link?.Direct?.Remove(absent.Opener.Handle);
+        return Handled.Yes;
+    }
+
+    private Handled DoOwns(SessionEffect.Owns owns)
+    {
+        _setup.Openers.Own(_setup.Id, owns.Incarnation);
+        return Handled.Yes;
+    }
+
+    private Handled DoCompare(SessionProtocol.CompareReplicas compare, SessionEffect.Administer order)
+    {
+        Compare(compare, order, Self);
+        return Handled.Yes;
+    }
+
+    private Handled AskForMembers(SessionProtocol.GetMembers members, SessionEffect.Administer order)
+    {
+        _setup.Node.Members.Tell(new MemberDirectory.Question(Self, order.Number, members.After));
+        return Handled.Yes;
+    }
+
+    private Handled ReadSnapshot(SessionProtocol.ReadSnapshot read, SessionEffect.Administer order)
+    {
+        _snapshots ??= Context.ActorOf(SnapshotReader.Props(_setup.Node));
+        _snapshots.Tell(new SnapshotReader.Order(order.Number, read, order.Deadline));
+        return Handled.Yes;
+    }
+
+    private Handled ReadStale(SessionProtocol.ReadStale read, SessionEffect.Administer order)
+    {
+        _staleReads ??= Context.ActorOf(Stale.StaleReader.Props(_setup.Node, _room.Answers));
+        _staleReads.Tell(new Stale.StaleReader.Order(order.Number, read, order.Deadline));
+        return Handled.Yes;
+    }
+
+    private Handled DoAdminister(SessionEffect.Administer order)
+    {
+        Context.ActorOf(Administration.Props(_setup, order, Self));
+        return Handled.Yes;
+    }
+
+    private Handled DoDisconnect(SessionEffect.Disconnect lost)
+    {
+        if (_setup.Relay is not null && lost.Handles.Count > 0)
+            Keep(lost.Handles);
+        Disconnect(lost.Reason, lost.Handles.Count);
+        return Handled.Yes;
+    }
+
+    private Handled DoReattached(SessionEffect.Reattached again)
+    {
+        _setup.Node.KeptHandles?.Tell(new KeptHandles.Reattached(KeptHandles.KeyOf(_setup.Client, again.Incarnation, again.Flags)));
+        return Handled.Yes;
+    }
+
+    private Handled DoFinished(SessionEffect.Finished finished)
+    {
+        _setup.Openers.TakeOwned(_setup.Id);
+        if (finished.KeepsOpens)
+            _setup.Registry.Tell(new SessionRegistry.KeepsOpens(), Self);
+        Context.Stop(Self);
+        return Handled.Yes;
     }
 
     private void Compare(SessionProtocol.CompareReplicas compare, SessionEffect.Administer order, IActorRef self) =>

@@ -71,9 +71,7 @@ public sealed class SessionRegistry : ReceiveActor
         Receive<PeerMessage.DrainIfSafe>(_ => CheckDrain());
         Receive<PeerMessage.Query>(_ => Sender.Tell(Report(_missing.Rows, [.. _missing.Forgotten]) with { IsLeaving = IsLeaving }));
         Receive<PeerMessage.MissingReport>(OnMissingNews);
-        Receive<PeerMessage>(
-            message => message is PeerMessage.CloseUnused or PeerMessage.Subscribers or PeerMessage.SubscribersConfirmed or PeerMessage.TurnWanted,
-            message => _node.Redis.Receive(message));
+        Receive<PeerMessage.ForRedis>(message => _node.Redis.Receive(message));
         Receive<DrainChecked>(OnDrainChecked);
         Receive<Forget>(forget => ForgetEverywhere(forget.Host));
         Receive<NodeProtocol.DrainNode>(OnDrain);

@@ -11,7 +11,8 @@ internal static class StoredStates
         LogBody.Retention retention => state with { RetentionDuration = retention.Duration },
         LogBody.Raised raised => state with { Raised = state.Limits.Max(raised.Limits) },
         LogBody.Unlinked => state with { Unlinked = true },
-        _ => null,
+        LogBody.Content or LogBody.Created or LogBody.Deleted or LogBody.Noted or LogBody.Compare => null,
+        LogBody.ReplicaAdded or LogBody.RemoteActive or LogBody.Full or LogBody.HandOver => null,
     };
 
     /// <summary>No host process survives until a restore.</summary>

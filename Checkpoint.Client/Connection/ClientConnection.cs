@@ -297,36 +297,55 @@ internal sealed class ClientConnection
         _effects.Clear();
     }
 
-    private void Perform(ConnectionEffect effect)
+    private Handled Perform(ConnectionEffect effect) => effect switch
     {
-        switch (effect)
-        {
-            case ConnectionEffect.Send send:
-                _link?.Send(send.Message, send.Bytes);
-                break;
-            case ConnectionEffect.Push push:
-                _readers.GetValueOrDefault(push.Handle)?.Offer(push.Change);
-                break;
-            case ConnectionEffect.EndOfChanges end:
-                if (_readers.Remove(end.Handle, out var reader))
-                    reader.End(new CheckpointException(end.Status, end.Reason));
-                break;
-            case ConnectionEffect.Leave leave:
-                if (leave.SaysFarewell)
-                    _link?.Leave(leave.Reason);
-                else
-                    _link?.Abandon();
-                _link = null;
-                break;
-            case ConnectionEffect.Join join:
-                _join!(join);
-                break;
-            case ConnectionEffect.StatusChanged changed:
-                Announce(new ConnectionChangedEventArgs(changed.Status, changed.HostName, changed.Reason));
-                break;
-            default:
-                throw new InvalidOperationException($"nobody performs {effect.GetType().Name}");
-        }
+        ConnectionEffect.Send send => DoSend(send),
+        ConnectionEffect.Push push => DoPush(push),
+        ConnectionEffect.EndOfChanges end => DoEndOfChanges(end),
+        ConnectionEffect.Leave leave => DoLeave(leave),
+        ConnectionEffect.Join join => DoJoin(join),
+        ConnectionEffect.StatusChanged changed => DoStatusChanged(changed),
+    };
+
+    private Handled DoSend(ConnectionEffect.Send send)
+    {
+        _link?.Send(send.Message, send.Bytes);
+        return Handled.Yes;
+    }
+
+    private Handled DoPush(ConnectionEffect.Push push)
+    {
+        _readers.GetValueOrDefault(push.Handle)?.Offer(push.Change);
+        return Handled.Yes;
+    }
+
+    private Handled DoEndOfChanges(ConnectionEffect.EndOfChanges end)
+    {
+        if (_readers.Remove(end.Handle, out var reader))
+            reader.End(new CheckpointException(end.Status, end.Reason));
+        return Handled.Yes;
+    }
+
+    private Handled DoLeave(ConnectionEffect.Leave leave)
+    {
+        if (leave.SaysFarewell)
+            _link?.Leave(leave.Reason);
+        else
+            _link?.Abandon();
+        _link = null;
+        return Handled.Yes;
+    }
+
+    private Handled DoJoin(ConnectionEffect.Join join)
+    {
+        _join!(join);
+        return Handled.Yes;
+    }
+
+    private Handled DoStatusChanged(ConnectionEffect.StatusChanged changed)
+    {
+        Announce(new ConnectionChangedEventArgs(changed.Status, changed.HostName, changed.Reason));
+        return Handled.Yes;
     }
 
     /// <summary>In order, and not on the thread that brought the news: the application's handler may wait for what that thread brings next.</summary>

@@ -180,7 +180,7 @@ public sealed class ContentPages(CheckpointNode node)
         where T : QueryResult =>
         (T)Ask<QueryAnswer>(node.Services.Agent, new Query(0, incarnation, body, node.Services.Clock.GetTimestamp() + AisTime.FromTimeSpan(Patience / 2))).Result;
 
-    private static T Ask<T>(IActorRef whom, ICommand command)
+    private static T Ask<T>(IActorRef whom, AgentCommand command)
     {
         var reply = whom.Ask<IReply>(command, Patience).GetAwaiter().GetResult();
         return reply.Status == AisStatus.Ok ? (T)reply : throw new CheckpointException(reply.Status, reply.Reason ?? "refused");

@@ -54,7 +54,7 @@ internal sealed class RedisHost(CheckpointNode node, HostConfiguration configura
         return [.. others.Except(withoutRedis)];
     }
 
-    public void Send(HostId peer, PeerMessage message)
+    public void Send(HostId peer, PeerMessage.ForRedis message)
     {
         var address = HostIds.AddressOf(peer, Cluster.Get(node.System).SelfAddress);
         node.System.ActorSelection(SessionRegistry.PathAt(address)).Tell(message, ActorRefs.NoSender);

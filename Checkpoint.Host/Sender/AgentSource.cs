@@ -37,7 +37,7 @@ internal sealed class AgentSource(NodeServices node, Action check) : IMirrorSour
         }
     }
 
-    private async Task<IReply> AskAsync(Func<long, ICommand> command)
+    private async Task<IReply> AskAsync(Func<long, AgentCommand> command)
     {
         var deadline = node.Clock.GetTimestamp() + AisTime.FromTimeSpan(Limit);
         while (true)

@@ -46,7 +46,7 @@ public sealed class OldJournalSpecs(PostgreSqlServer server) : IClassFixture<Pos
 
         OldJournal.AssertRead(release, kind, rows);
         var linked = rows.Where(row => row is { Serializer: CheckpointJournalSerializer.Id, IsDeleted: false })
-            .GroupBy(row => row.Id, row => (CheckpointEvents.IEvent)row.Decode())
+            .GroupBy(row => row.Id, row => (CheckpointEvents.Event)row.Decode())
             .Select(events => events.Aggregate(CheckpointState.Absent, (state, happened) => state.Apply(happened)))
             .Where(state => state.Linked is not null);
         Assert.Equal(Release.Documents(release, $"{kind}-shown.jsonl").Select(Shown).Order(), linked.Select(Replayed).Order());

@@ -151,7 +151,7 @@ public sealed class LossSpecs(PostgreSqlServer server) : IClassFixture<PostgreSq
         command.CommandText = "SELECT count(*) FROM journal WHERE persistence_id = 'checkpoint-losses'";
         Assert.Equal(1L, await command.ExecuteScalarAsync());
 
-        string RowOf(int number, int sequence, CheckpointEvents.IEvent row)
+        string RowOf(int number, int sequence, CheckpointEvents.Event row)
         {
             var hex = Convert.ToHexString(CheckpointEventCodec.Encode(row, times));
             var message = hasPostgreSql ? $@"'\x{hex}'" : $"x'{hex}'";

@@ -20,7 +20,7 @@ public sealed class NameWriter : ReceivePersistentActor
         _listener = listener;
         var incarnation = Some.Incarnation(1);
         Deleted deleted = new(incarnation, DeletionReason.Unlinked);
-        Recover<IEvent>(e => _manifests.Add(CheckpointEventCodec.ManifestOf(e)));
+        Recover<Event>(e => _manifests.Add(CheckpointEventCodec.ManifestOf(e)));
         Recover<RecoveryCompleted>(_ => _listener.Tell(new Recovered(string.Join(' ', _manifests), LastSequenceNr)));
         Command<Come>(_ => Write([Started(), Made()], keepsLast: null));
         Command<Go>(_ => Write([new Unlinked(incarnation), deleted], keepsLast: false));
@@ -37,7 +37,7 @@ public sealed class NameWriter : ReceivePersistentActor
     public static Props Props(string name, IActorRef listener) => Akka.Actor.Props.Create(() => new NameWriter(name, listener));
 
     /// <param name="keepsLast">Null: no row is deleted.</param>
-    private void Write(IReadOnlyList<IEvent> events, bool? keepsLast)
+    private void Write(IReadOnlyList<Event> events, bool? keepsLast)
     {
         var left = events.Count;
         PersistAll(events, _ =>

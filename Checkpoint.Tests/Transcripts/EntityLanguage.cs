@@ -56,8 +56,8 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     private readonly StoppedHosts _relays = new();
     private long _relayRun;
     private readonly TranscriptTime _time = new();
-    private readonly SortedDictionary<long, CheckpointEvents.IEvent> _journal = [];
-    private readonly SortedDictionary<long, CheckpointEvents.IEvent> _written = [];
+    private readonly SortedDictionary<long, CheckpointEvents.Event> _journal = [];
+    private readonly SortedDictionary<long, CheckpointEvents.Event> _written = [];
     private readonly Dictionary<HostId, EntityRun> _runs = [];
     private readonly Dictionary<IncarnationId, ReplicaAgentProtocol.HeldIncarnation> _replicas = [];
     private readonly Dictionary<string, SessionRegistryProtocol.OpenPresent> _programs = [];
@@ -350,7 +350,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
         }
     }
 
-    private void Write(EntityRun run, IReadOnlyList<CheckpointEvents.IEvent> rows)
+    private void Write(EntityRun run, IReadOnlyList<CheckpointEvents.Event> rows)
     {
         var isStored = run.LastSequence >= _written.Keys.LastOrDefault();
         foreach (var row in isStored ? rows : [])
@@ -364,7 +364,7 @@ internal sealed class EntityLanguage : ITranscriptLanguage
     }
 
     /// <param name="isLate">Nobody was told that it is open, so it has no content.</param>
-    private ReplicaAgentProtocol.IReply Do(ReplicaAgentProtocol.ICommand command, bool isLate = false)
+    private ReplicaAgentProtocol.IReply Do(ReplicaAgentProtocol.AgentCommand command, bool isLate = false)
     {
         if (command is ReplicaAgentProtocol.GetLive)
             return new ReplicaAgentProtocol.Live(command.Number, AisStatus.Ok, null, _view.ViewNumber, _view.Hosts, [.. _replicas.Keys.Order()]) { Held = [.. _replicas.Values] };

@@ -23,7 +23,7 @@ internal sealed partial class HostLanguage
             _hosts.Pass(Millisecond);
     }
 
-    private (string Host, ICommand Command) CommandOf(string[] words, string line)
+    private (string Host, AgentCommand Command) CommandOf(string[] words, string line)
     {
         return words switch
         {
@@ -70,12 +70,13 @@ internal sealed partial class HostLanguage
             ["leave" or "drain", var host] => (host, new DrainHost(++_number, _hosts.Time + (1_000 * Millisecond))),
             ["prepare", var host] => (host, new DrainHost(++_number, _hosts.Time + (1_000 * Millisecond)) { KeepsActiveReplicas = true }),
             ["upgrade", "at", var host] => (host, new RaiseProtocol(++_number, Deadline)),
-            ["declare", var dead, "dead", "at", var host] => (host, (ICommand)new DeclareDead(++_number, [_hosts.All.Last(one => one.Name == dead).Id])),
+            ["declare", var dead, "dead", "at", var host] =>
+                (host, (AgentCommand)new DeclareDead(++_number, [_hosts.All.Last(one => one.Name == dead).Id])),
             _ => LeaderCommandOf(words, line),
         };
     }
 
-    private static ICommand ByClockOf(TranscriptHost host, ICommand command) => command switch
+    private static AgentCommand ByClockOf(TranscriptHost host, AgentCommand command) => command switch
     {
         Change change => change with { Deadline = host.ClockAt(change.Deadline) },
         Query query => query with { Deadline = host.ClockAt(query.Deadline) },
@@ -88,7 +89,7 @@ internal sealed partial class HostLanguage
 
     private long Deadline => _hosts.Time + (2_000 * Millisecond);
 
-    private ICommand Creation(string name, string host, string[] kind)
+    private AgentCommand Creation(string name, string host, string[] kind)
     {
         var id = new IncarnationId(new Guid(_checkpoints.Count + 1, 0, 0, new byte[8]));
         var isOfLeaders = kind.Contains("leaders");
@@ -110,7 +111,7 @@ internal sealed partial class HostLanguage
         return Control(name, new ControlBody.Create(IncarnationState.Of(id, fullName, attributes, _hosts.Running(host).Id, _hosts.Wall)));
     }
 
-    private ICommand Recording(string records, string names, string host, string? mirror)
+    private AgentCommand Recording(string records, string names, string host, string? mirror)
     {
         var record = new MoveRecord(Guid.Empty, new(names), mirror, _hosts.Wall);
         return Change($"{records}/s", host, _ => new ContentOp.Set(record.Section, record.ToSection(), AisTime.End));
@@ -124,7 +125,7 @@ internal sealed partial class HostLanguage
             RestoresActiveIn = _hosts.Running(host).Machine.Serves.View,
         };
 
-    private ICommand Change(string section, string host, Func<SectionId, ContentOp> op)
+    private AgentCommand Change(string section, string host, Func<SectionId, ContentOp> op)
     {
         var (checkpoint, id) = Of(section);
         return new Change(++_number, checkpoint, new SessionId(new Guid(host[0], 0, 0, new byte[8])), 7, op(id), Deadline);
@@ -140,7 +141,7 @@ internal sealed partial class HostLanguage
         new([], [.. Enumerable.Range(0, count).Select(index => new ContentOp.CreateSection($"{_number}.{index}", _hosts.Wall, default))]);
 
     /// <summary>Conditions on absent sections make it too long for one step.</summary>
-    private ICommand Purging(string[] sections, string sequences, string host, bool asksPriority, long retryTime = 0)
+    private AgentCommand Purging(string[] sections, string sequences, string host, bool asksPriority, long retryTime = 0)
     {
         var ids = sections.Select(section => Of(section).Section).ToList();
         var conditions = ids.Zip(sequences.Split(','), (id, sequence) => new SectionCondition(id, Number(sequence)));
@@ -151,10 +152,10 @@ internal sealed partial class HostLanguage
 
     private static string[] Padded(string[] sections, string count) => [.. Enumerable.Repeat(sections[0], (int)Number(count) - sections.Length), .. sections];
 
-    private ICommand Writing(string[] sections, long offset, string text, string host) =>
+    private AgentCommand Writing(string[] sections, long offset, string text, string host) =>
         Change(sections[0], host, _ => new ContentOp.Write([.. sections.Select(section => new WriteElement(Of(section).Section, offset, Encoding.ASCII.GetBytes(text)))]));
 
-    private ICommand Reading(string[] sections) =>
+    private AgentCommand Reading(string[] sections) =>
         Query(Of(sections[0]).Checkpoint, new QueryBody.Read([.. sections.Select(section => new ReadElement(Of(section).Section, 0, ReadElement.Whole))]));
 
     private Query Query(IncarnationId checkpoint, QueryBody body) => new(++_number, checkpoint, body, Deadline);

@@ -26,7 +26,7 @@ internal sealed partial class HostLanguage
         _terms[name] = new(section, owner.Fencing);
     }
 
-    private (string Host, ICommand Command) LeaderCommandOf(string[] words, string line) => words switch
+    private (string Host, AgentCommand Command) LeaderCommandOf(string[] words, string line) => words switch
     {
         ["as", var term, .. var change] => Numbered(change, line, _terms[term]),
         ["numbered", .. var change] => Numbered(change, line, term: null),
@@ -36,7 +36,7 @@ internal sealed partial class HostLanguage
         _ => throw new FormatException($"'{line}' is no command"),
     };
 
-    private (string Host, ICommand Command) Numbered(string[] words, string line, Term? term)
+    private (string Host, AgentCommand Command) Numbered(string[] words, string line, Term? term)
     {
         var (host, command) = CommandOf(words, line);
         _numbered.Add(command.Number);

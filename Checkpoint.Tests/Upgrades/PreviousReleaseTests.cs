@@ -17,7 +17,7 @@ public sealed class PreviousReleaseTests
         var build = await LastBuild.GetAsync();
         var previous = new PreviousDecoder(Path.GetDirectoryName(build.Host)!);
         var seeds = Enumerable.Range(1, SchedulesPerKind).Select(seed => (ulong)seed);
-        HashSet<Type> unseen = [.. typeof(HostMessage).GetNestedTypes()];
+        HashSet<Type> unseen = [.. typeof(HostMessage).GetNestedTypes().Where(type => !type.IsAbstract)];
 
         foreach (var (kind, seed) in Enum.GetValues<ScheduleKind>().SelectMany(_ => seeds, (kind, seed) => (kind, seed)))
         {

@@ -84,26 +84,45 @@ internal sealed class FakeEntity : IAsker
         }
     }
 
-    private void CarryOut(EntityEffect effect)
+    private Handled CarryOut(EntityEffect effect) => effect switch
     {
-        switch (effect)
-        {
-            case EntityEffect.Reply reply:
-                _reply = reply.Message;
-                break;
-            case EntityEffect.ToAgent ask:
-                _host.Ask(ask.Command, this);
-                break;
-            case EntityEffect.CallRoll { Call: var call }:
-                _inputs.Enqueue(new EntityInput.FromSessions(new SessionRegistryProtocol.Present(
-                    call.Name, call.Term, call.Number, FakeHost.Self, _host.Status().ViewNumber, _openers.Of(call.Name))));
-                break;
-            case EntityEffect.DeleteRows deleted:
-                _inputs.Enqueue(new EntityInput.RowsDeleted(deleted.ToSequence));
-                break;
-            case EntityEffect.Stop:
-                _hasStopped = true;
-                break;
-        }
+        EntityEffect.Reply reply => DoReply(reply),
+        EntityEffect.ToAgent ask => DoToAgent(ask),
+        EntityEffect.CallRoll { Call: var call } => DoCallRoll(call),
+        EntityEffect.DeleteRows deleted => DoDeleteRows(deleted),
+        EntityEffect.Stop => DoStop(),
+        // The step itself answers a write of rows, and the fake has no log and no waker.
+        EntityEffect.Persist or EntityEffect.ActiveRestored or EntityEffect.Started or EntityEffect.Wake => Handled.Yes,
+    };
+
+    private Handled DoReply(EntityEffect.Reply reply)
+    {
+        _reply = reply.Message;
+        return Handled.Yes;
+    }
+
+    private Handled DoToAgent(EntityEffect.ToAgent ask)
+    {
+        _host.Ask(ask.Command, this);
+        return Handled.Yes;
+    }
+
+    private Handled DoCallRoll(SessionRegistryProtocol.RollCall call)
+    {
+        _inputs.Enqueue(new EntityInput.FromSessions(new SessionRegistryProtocol.Present(
+            call.Name, call.Term, call.Number, FakeHost.Self, _host.Status().ViewNumber, _openers.Of(call.Name))));
+        return Handled.Yes;
+    }
+
+    private Handled DoDeleteRows(EntityEffect.DeleteRows deleted)
+    {
+        _inputs.Enqueue(new EntityInput.RowsDeleted(deleted.ToSequence));
+        return Handled.Yes;
+    }
+
+    private Handled DoStop()
+    {
+        _hasStopped = true;
+        return Handled.Yes;
     }
 }

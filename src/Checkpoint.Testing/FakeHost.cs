@@ -68,7 +68,7 @@ internal sealed class FakeHost
 
     public ReplicaAgentProtocol.AgentStatus Status() => _machine.Status();
 
-    public void Ask(ReplicaAgentProtocol.ICommand command, IAsker asker) => Step(new MachineInput.Local(command, asker));
+    public void Ask(ReplicaAgentProtocol.AgentCommand command, IAsker asker) => Step(new MachineInput.Local(command, asker));
 
     /// <summary>There is no map here, so the answer is never old.</summary>
     public SessionProtocol.Answer ReadStale(SessionProtocol.ReadStale read)
@@ -109,29 +109,52 @@ internal sealed class FakeHost
     }
 
     /// <summary>A section map, a log and other hosts there are none.</summary>
-    private void CarryOut(MachineOutput output)
+    private Handled CarryOut(MachineOutput output) => output switch
     {
-        switch (output)
-        {
-            case MachineOutput.Reply reply:
-                ((IAsker)reply.Caller).Answered(reply.Message);
-                break;
-            case MachineOutput.Push { Message: ReplicaAgentProtocol.Update update } push:
-                ((IAsker)push.Caller).Updated(update);
-                break;
-            case MachineOutput.Push { Message: ReplicaAgentProtocol.Gone gone } push:
-                ((IAsker)push.Caller).Gone(gone);
-                break;
-            case MachineOutput.Continue:
-                _inputs.Enqueue(MachineInput.Continue.Instance);
-                break;
-            case MachineOutput.ReadViews:
-                _inputs.Enqueue(new MachineInput.ViewRow(_row));
-                break;
-            case MachineOutput.AppendView append:
-                _row = append.Row;
-                _inputs.Enqueue(new MachineInput.ViewAppended(_row.Number, true, _row));
-                break;
-        }
+        MachineOutput.Reply reply => DoReply(reply),
+        MachineOutput.Push { Message: ReplicaAgentProtocol.Update update } push => PushUpdate(update, push),
+        MachineOutput.Push { Message: ReplicaAgentProtocol.Gone gone } push => PushGone(gone, push),
+        MachineOutput.Continue => DoContinue(),
+        MachineOutput.ReadViews => DoReadViews(),
+        MachineOutput.AppendView append => DoAppendView(append),
+        MachineOutput.Push or MachineOutput.Publish or MachineOutput.Adopted or MachineOutput.Log => Handled.Yes,
+        MachineOutput.Send or MachineOutput.Probe or MachineOutput.Map or MachineOutput.AppendRedo => Handled.Yes,
+    };
+
+    private Handled DoReply(MachineOutput.Reply reply)
+    {
+        ((IAsker)reply.Caller).Answered(reply.Message);
+        return Handled.Yes;
+    }
+
+    private Handled PushUpdate(ReplicaAgentProtocol.Update update, MachineOutput.Push push)
+    {
+        ((IAsker)push.Caller).Updated(update);
+        return Handled.Yes;
+    }
+
+    private Handled PushGone(ReplicaAgentProtocol.Gone gone, MachineOutput.Push push)
+    {
+        ((IAsker)push.Caller).Gone(gone);
+        return Handled.Yes;
+    }
+
+    private Handled DoContinue()
+    {
+        _inputs.Enqueue(MachineInput.Continue.Instance);
+        return Handled.Yes;
+    }
+
+    private Handled DoReadViews()
+    {
+        _inputs.Enqueue(new MachineInput.ViewRow(_row));
+        return Handled.Yes;
+    }
+
+    private Handled DoAppendView(MachineOutput.AppendView append)
+    {
+        _row = append.Row;
+        _inputs.Enqueue(new MachineInput.ViewAppended(_row.Number, true, _row));
+        return Handled.Yes;
     }
 }

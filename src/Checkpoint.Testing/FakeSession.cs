@@ -97,46 +97,74 @@ internal sealed class FakeSession : ISessionLink, IAsker
         _isPerforming = false;
     }
 
-    private void Perform(SessionEffect effect)
+    private Handled Perform(SessionEffect effect) => effect switch
     {
-        switch (effect)
-        {
-            case SessionEffect.ToClient told:
-                _toClient.Enqueue(SessionCodec.Encode(_timeouts.OnTold(_service.Leases.Apply(told.Message))));
-                _room.Answers.Release(SessionRoom.BytesOf(told.Message));
-                break;
-            case SessionEffect.ToAgent ask:
-                _host.Ask(ask.Command, this);
-                break;
-            case SessionEffect.ToEntity ask:
-                var reply = _names.Execute(ask.Command);
-                Step(now => _state.Receive(reply, now, _effects));
-                break;
-            case SessionEffect.Administer { Command: SessionProtocol.GetMembers { After: > 0 } }:
-                break; // There is no next view, so the request runs out.
-            case SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order:
-                var found = _host.ReadStale(read);
-                Step(now => _state.Administered(order.Number, found.Status, found.Reason, found.Body, now, _effects, found.ErroneousIndex));
-                break;
-            case SessionEffect.Administer order:
-                var (status, reason, body) = Administer(order);
-                Step(now => _state.Administered(order.Number, status, reason, body, now, _effects));
-                break;
-            case SessionEffect.Finished:
-                _room.Close();
-                _service.Forget(this);
-                break;
-            case SessionEffect.Present present:
-                _names.Openers.Set(present.Name, present.Open);
-                break;
-            case SessionEffect.Absent absent:
-                _names.Openers.Remove(absent.Name, absent.Opener);
-                break;
-            case SessionEffect.Owns:
-                break; // For sessions that fail, of which there are none here.
-            default:
-                throw new InvalidOperationException($"nobody performs {effect.GetType().Name}");
-        }
+        SessionEffect.ToClient told => DoToClient(told),
+        SessionEffect.ToAgent ask => DoToAgent(ask),
+        SessionEffect.ToEntity ask => DoToEntity(ask),
+        // There is no next view, so the request runs out.
+        SessionEffect.Administer { Command: SessionProtocol.GetMembers { After: > 0 } } => Handled.Yes,
+        SessionEffect.Administer { Command: SessionProtocol.ReadStale read } order => ReadStale(read, order),
+        SessionEffect.Administer order => DoAdminister(order),
+        SessionEffect.Finished => DoFinished(),
+        SessionEffect.Present present => DoPresent(present),
+        SessionEffect.Absent absent => DoAbsent(absent),
+        SessionEffect.Owns => Handled.Yes, // For sessions that fail, of which there are none here.
+        // For the C libraries' profiles and for lost sessions, of which there are none here.
+        SessionEffect.Redeliver or SessionEffect.Disconnect or SessionEffect.Reattached => Handled.Yes,
+    };
+
+    private Handled DoToClient(SessionEffect.ToClient told)
+    {
+        _toClient.Enqueue(SessionCodec.Encode(_timeouts.OnTold(_service.Leases.Apply(told.Message))));
+        _room.Answers.Release(SessionRoom.BytesOf(told.Message));
+        return Handled.Yes;
+    }
+
+    private Handled DoToAgent(SessionEffect.ToAgent ask)
+    {
+        _host.Ask(ask.Command, this);
+        return Handled.Yes;
+    }
+
+    private Handled DoToEntity(SessionEffect.ToEntity ask)
+    {
+        var reply = _names.Execute(ask.Command);
+        Step(now => _state.Receive(reply, now, _effects));
+        return Handled.Yes;
+    }
+
+    private Handled ReadStale(SessionProtocol.ReadStale read, SessionEffect.Administer order)
+    {
+        var found = _host.ReadStale(read);
+        Step(now => _state.Administered(order.Number, found.Status, found.Reason, found.Body, now, _effects, found.ErroneousIndex));
+        return Handled.Yes;
+    }
+
+    private Handled DoAdminister(SessionEffect.Administer order)
+    {
+        var (status, reason, body) = Administer(order);
+        Step(now => _state.Administered(order.Number, status, reason, body, now, _effects));
+        return Handled.Yes;
+    }
+
+    private Handled DoFinished()
+    {
+        _room.Close();
+        _service.Forget(this);
+        return Handled.Yes;
+    }
+
+    private Handled DoPresent(SessionEffect.Present present)
+    {
+        _names.Openers.Set(present.Name, present.Open);
+        return Handled.Yes;
+    }
+
+    private Handled DoAbsent(SessionEffect.Absent absent)
+    {
+        _names.Openers.Remove(absent.Name, absent.Opener);
+        return Handled.Yes;
     }
 
     private (AisStatus Status, string? Reason, SessionProtocol.Result? Body) Administer(SessionEffect.Administer order)

@@ -126,7 +126,8 @@ public sealed class DiskSchedule : ISchedule
         answered(reply.Message);
     }
 
-    private void Ask(SimHost host, ICommand command, Action<IReply> answered) => World.Step(host, new MachineInput.Local(command, answered));
+    private void Ask(SimHost host, AgentCommand command, Action<IReply> answered) =>
+        World.Step(host, new MachineInput.Local(command, answered));
 
     private void Work()
     {

@@ -95,7 +95,7 @@ internal sealed class SimMoves(SimWorld world, DiskChecker checker)
         Ask(host, change, reply => _phases[pattern] = new(reply.Status == AisStatus.Ok ? moves : null, record.At));
     }
 
-    private void Ask(SimHost host, ICommand command, Action<IReply> answered) =>
+    private void Ask(SimHost host, AgentCommand command, Action<IReply> answered) =>
         world.Step(host, new MachineInput.Local(command, answered));
 
     /// <summary>One period of a pattern. Each has its own instance.</summary>

@@ -2,13 +2,9 @@ using Checkpoint.Protocol;
 
 namespace Checkpoint.Actors.Existence;
 
-/// <summary>What <see cref="CheckpointRules"/> makes of a command. A closed set.</summary>
-public abstract record CheckpointDecision
+/// <summary>What <see cref="CheckpointRules"/> makes of a command.</summary>
+public closed record CheckpointDecision
 {
-    private CheckpointDecision()
-    {
-    }
-
     /// <summary>Nothing changes; the caller gets the status.</summary>
     public sealed record Refuse(AisStatus Status, string Reason) : CheckpointDecision;
 
@@ -21,7 +17,7 @@ public abstract record CheckpointDecision
     public sealed record Join(CheckpointLife Life, bool StopRetention, bool AddReplica) : CheckpointDecision;
 
     /// <summary>These become true, in this order; none may be needed.</summary>
-    public sealed record Record(IReadOnlyList<CheckpointEvents.IEvent> Events) : CheckpointDecision
+    public sealed record Record(IReadOnlyList<CheckpointEvents.Event> Events) : CheckpointDecision
     {
         public static readonly Record Nothing = new([]);
     }

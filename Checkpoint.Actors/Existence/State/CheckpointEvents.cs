@@ -11,23 +11,24 @@ namespace Checkpoint.Actors.Existence;
 /// </summary>
 public static class CheckpointEvents
 {
-    public interface IEvent;
+    public closed record Event;
 
     /// <summary>
     /// A new run of the entity took over. The first event after an absence, so it holds the true name: an entity id may be a hash.
     /// </summary>
     /// <param name="Term">The event's own sequence number: it rises with each start and survives the deletion of rows.</param>
-    public sealed record TermStarted(CheckpointName Name, long Term) : IEvent;
+    public sealed record TermStarted(CheckpointName Name, long Term) : Event;
 
     /// <summary>Linked and open from now on. The replicas come after it; without them the next run finds it lost.</summary>
     /// <param name="CreationTime">AIS time.</param>
-    public sealed record Created(IncarnationId Incarnation, CreationAttributes Attributes, long CreationTime, RequestOrigin? By = null) : IEvent;
+    public sealed record Created(IncarnationId Incarnation, CreationAttributes Attributes, long CreationTime, RequestOrigin? By = null)
+        : Event;
 
     /// <param name="Duration">Nanoseconds; <see cref="AisTime.End"/> is for ever.</param>
-    public sealed record RetentionSet(IncarnationId Incarnation, long Duration, RequestOrigin? By = null) : IEvent;
+    public sealed record RetentionSet(IncarnationId Incarnation, long Duration, RequestOrigin? By = null) : Event;
 
     /// <summary>Somebody has it open again: retention does not run.</summary>
-    public sealed record OpenedFirst(IncarnationId Incarnation) : IEvent;
+    public sealed record OpenedFirst(IncarnationId Incarnation) : Event;
 
     /// <summary>Nobody in the cluster has it open.</summary>
     /// <param name="Time">
@@ -35,19 +36,19 @@ public static class CheckpointEvents
     /// it by the writer's clocks (<see cref="CheckpointEventCodec"/>).
     /// <see cref="AisTime.End"/> after an import whose checkpoint is kept until its first open.
     /// </param>
-    public sealed record ClosedLast(IncarnationId Incarnation, long Time, RequestOrigin? By = null) : IEvent;
+    public sealed record ClosedLast(IncarnationId Incarnation, long Time, RequestOrigin? By = null) : Event;
 
     /// <summary>An application set this host's replica active (collocated and asynchronous only).</summary>
-    public sealed record ActiveNamed(IncarnationId Incarnation, HostId Host, RequestOrigin? By = null) : IEvent;
+    public sealed record ActiveNamed(IncarnationId Incarnation, HostId Host, RequestOrigin? By = null) : Event;
 
     /// <summary>The name is free; whoever has the incarnation open keeps it.</summary>
-    public sealed record Unlinked(IncarnationId Incarnation, RequestOrigin? By = null) : IEvent;
+    public sealed record Unlinked(IncarnationId Incarnation, RequestOrigin? By = null) : Event;
 
     /// <summary>It never comes back. Also recorded for an incarnation that the journal does not know, before its replicas are deleted.</summary>
-    public sealed record Deleted(IncarnationId Incarnation, DeletionReason Reason, RequestOrigin? By = null) : IEvent;
+    public sealed record Deleted(IncarnationId Incarnation, DeletionReason Reason, RequestOrigin? By = null) : Event;
 
     /// <summary>All that the rows before it say, so that they can be deleted.</summary>
-    public sealed record Kept(CheckpointName Name, long Term, ImmutableArray<KeptIncarnation> Incarnations) : IEvent
+    public sealed record Kept(CheckpointName Name, long Term, ImmutableArray<KeptIncarnation> Incarnations) : Event
     {
         public RequestMemory Requests { get; init; } = RequestMemory.Empty;
     }

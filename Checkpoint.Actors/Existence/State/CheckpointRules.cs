@@ -186,7 +186,7 @@ public static class CheckpointRules
             ? new Refuse(AisStatus.NoResources, $"{state.OpenerCount} opens of {state.Name}; the limit is {OpenersMax}: are handles closed?")
             : null;
 
-    private static IEnumerable<IEvent> LastClose(CheckpointLife life, long time, RequestOrigin? by = null) =>
+    private static IEnumerable<Event> LastClose(CheckpointLife life, long time, RequestOrigin? by = null) =>
         life.AwaitsFirstProgram ? []
         : life.Unlinked || life.RetentionDuration == 0 || IsBelowTick(life) ? [new Deleted(life.Id, DeletionReason.Closed, by)]
         : life.ClosedAt is null ? [new ClosedLast(life.Id, time, by)]

@@ -42,8 +42,8 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
     /// <summary>The incarnation that counts this opener; null when none does.</summary>
     public CheckpointLife? OpenedBy(OpenerKey opener) => Lives.Values.FirstOrDefault(life => life.Openers.ContainsKey(opener));
 
-    /// <exception cref="InvalidOperationException">No rule applies the event: the journal was written by somebody else.</exception>
-    public CheckpointState Apply(IEvent e) => e switch
+    /// <exception cref="InvalidOperationException">The event changes an incarnation that is not there.</exception>
+    public CheckpointState Apply(Event e) => e switch
     {
         TermStarted started => this with { Name = started.Name, Term = started.Term },
         Created created => With(new CheckpointLife(
@@ -67,14 +67,13 @@ public sealed record CheckpointState(CheckpointName? Name, long Term, ImmutableD
         {
             Requests = kept.Requests,
         },
-        _ => throw new InvalidOperationException($"no rule applies {e.GetType().Name}"),
     };
 
     /// <summary>Copies of requests whose deadlines have passed are refused for that.</summary>
     public CheckpointState Forget(long now) => this with { Requests = Requests.Forget(now) };
 
     /// <summary>The last closes that are known already, as events: they change nothing.</summary>
-    public IEnumerable<IEvent> ClosedAgain() => Lives.Values
+    public IEnumerable<Event> ClosedAgain() => Lives.Values
         .Where(life => life.ClosedAt is not null)
         .Select(life => new ClosedLast(life.Id, life.ClosedAt!.Value));
 

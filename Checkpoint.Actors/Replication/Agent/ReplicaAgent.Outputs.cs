@@ -14,59 +14,105 @@ internal sealed partial class ReplicaAgent
 
     private const long MapInterval = 50 * AisTime.NanosecondsPerMillisecond;
 
-    private void CarryOut(MachineOutput output)
+    private Handled CarryOut(MachineOutput output) => output switch
     {
-        switch (output)
-        {
-            case MachineOutput.Send send:
-                Send(send.To, send.Message);
-                break;
-            case MachineOutput.Reply { Message: ReplicaAgentProtocol.AgentStatus status } reply:
-                ((IActorRef)reply.Caller).Tell(status with { Links = [.. status.Links.Select(_links.Describe)] }, Self);
-                break;
-            case MachineOutput.Reply { Message: ReplicaAgentProtocol.AgentFigures figures } reply:
-                ((IActorRef)reply.Caller).Tell(figures with { Links = [.. figures.Links.Select(_links.Describe)] }, Self);
-                break;
-            case MachineOutput.Reply reply:
-                ((IActorRef)reply.Caller).Tell(reply.Message, Self);
-                break;
-            case MachineOutput.Push push:
-                ((IActorRef)push.Caller).Tell(push.Message, Self);
-                break;
-            case MachineOutput.Continue next:
-                Self.Tell(new GoOn(next.GivesWay)); // Behind the heartbeats and all else that is in the mailbox.
-                break;
-            case MachineOutput.Map map:
-                _toMap.Add(map.Message);
-                if (_toMap.Count >= ToMapMax || map.Message is SectionMapProtocol.Save)
-                    TellMap(_clock.GetTimestamp());
-                break;
-            case MachineOutput.AppendRedo append:
-                _redo ??= new RedoThread(MapExtension.Get(Context.System).Store!.Redo!, Self, _options.BusyPoll);
-                _redo.Append(append.Batch);
-                break;
-            case MachineOutput.Publish publish:
-                Context.System.EventStream.Publish(publish.Event);
-                break;
-            case MachineOutput.Adopted adopted:
-                _links.BelongTo(adopted.View);
-                Context.System.EventStream.Publish(new ViewAdopted(adopted.View));
-                break;
-            case MachineOutput.ReadViews:
-                _neighbours.Views.Tell(ViewJournalProtocol.Read.Instance, Self);
-                break;
-            case MachineOutput.AppendView append:
-                _neighbours.Views.Tell(new ViewJournalProtocol.Append(new ViewRow(append.Row.Number, ViewCodec.Encode(append.Row))) { After = append.After }, Self);
-                break;
-            case MachineOutput.Probe probe:
-                Probe(probe.Host);
-                break;
-            case MachineOutput.Log line:
-                _log.Log(LevelOf(line.Level), null, line.Text);
-                break;
-            default:
-                throw new InvalidOperationException($"nothing carries out {output.GetType().Name}");
-        }
+        MachineOutput.Send send => DoSend(send),
+        MachineOutput.Reply { Message: ReplicaAgentProtocol.AgentStatus status } reply => DoStatusReply(status, reply),
+        MachineOutput.Reply { Message: ReplicaAgentProtocol.AgentFigures figures } reply => DoFiguresReply(figures, reply),
+        MachineOutput.Reply reply => DoReply(reply),
+        MachineOutput.Push push => DoPush(push),
+        MachineOutput.Continue next => DoContinue(next),
+        MachineOutput.Map map => DoMap(map),
+        MachineOutput.AppendRedo append => DoAppendRedo(append),
+        MachineOutput.Publish publish => DoPublish(publish),
+        MachineOutput.Adopted adopted => DoAdopted(adopted),
+        MachineOutput.ReadViews => DoReadViews(),
+        MachineOutput.AppendView append => DoAppendView(append),
+        MachineOutput.Probe probe => Probe(probe.Host),
+        MachineOutput.Log line => DoLog(line),
+    };
+
+    private Handled DoSend(MachineOutput.Send send)
+    {
+        Send(send.To, send.Message);
+        return Handled.Yes;
+    }
+
+    private Handled DoStatusReply(ReplicaAgentProtocol.AgentStatus status, MachineOutput.Reply reply)
+    {
+        ((IActorRef)reply.Caller).Tell(status with { Links = [.. status.Links.Select(_links.Describe)] }, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoFiguresReply(ReplicaAgentProtocol.AgentFigures figures, MachineOutput.Reply reply)
+    {
+        ((IActorRef)reply.Caller).Tell(figures with { Links = [.. figures.Links.Select(_links.Describe)] }, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoReply(MachineOutput.Reply reply)
+    {
+        ((IActorRef)reply.Caller).Tell(reply.Message, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoPush(MachineOutput.Push push)
+    {
+        ((IActorRef)push.Caller).Tell(push.Message, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoContinue(MachineOutput.Continue next)
+    {
+        Self.Tell(new GoOn(next.GivesWay)); // Behind the heartbeats and all else that is in the mailbox.
+        return Handled.Yes;
+    }
+
+    private Handled DoMap(MachineOutput.Map map)
+    {
+        _toMap.Add(map.Message);
+        if (_toMap.Count >= ToMapMax || map.Message is SectionMapProtocol.Save)
+            TellMap(_clock.GetTimestamp());
+        return Handled.Yes;
+    }
+
+    private Handled DoAppendRedo(MachineOutput.AppendRedo append)
+    {
+        _redo ??= new RedoThread(MapExtension.Get(Context.System).Store!.Redo!, Self, _options.BusyPoll);
+        _redo.Append(append.Batch);
+        return Handled.Yes;
+    }
+
+    private Handled DoPublish(MachineOutput.Publish publish)
+    {
+        Context.System.EventStream.Publish(publish.Event);
+        return Handled.Yes;
+    }
+
+    private Handled DoAdopted(MachineOutput.Adopted adopted)
+    {
+        _links.BelongTo(adopted.View);
+        Context.System.EventStream.Publish(new ViewAdopted(adopted.View));
+        return Handled.Yes;
+    }
+
+    private Handled DoReadViews()
+    {
+        _neighbours.Views.Tell(ViewJournalProtocol.Read.Instance, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoAppendView(MachineOutput.AppendView append)
+    {
+        var row = new ViewRow(append.Row.Number, ViewCodec.Encode(append.Row));
+        _neighbours.Views.Tell(new ViewJournalProtocol.Append(row) { After = append.After }, Self);
+        return Handled.Yes;
+    }
+
+    private Handled DoLog(MachineOutput.Log line)
+    {
+        _log.Log(LevelOf(line.Level), null, line.Text);
+        return Handled.Yes;
     }
 
     private void OnGoOn(GoOn next)
@@ -108,12 +154,13 @@ internal sealed partial class ReplicaAgent
         return true;
     }
 
-    private void Probe(HostId host)
+    private Handled Probe(HostId host)
     {
         if (!_probing.Add(host))
-            return;
+            return Handled.Yes;
         var self = Self;
         KernelProbe.Ask(host, _options.ProbeTimeout, _clock, outcome => self.Tell(new Probed(host, outcome), ActorRefs.NoSender));
+        return Handled.Yes;
     }
 
     private static Akka.Event.LogLevel LevelOf(MachineOutput.LogLevel level) => level switch

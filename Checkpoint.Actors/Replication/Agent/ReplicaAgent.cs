@@ -148,7 +148,7 @@ internal sealed partial class ReplicaAgent : UntypedActor
             case LinkBroken broken:
                 OnClosed(broken.From.Address, broken.From);
                 break;
-            case ReplicaAgentProtocol.ICommand command:
+            case ReplicaAgentProtocol.AgentCommand command:
                 OnCommand(command);
                 break;
             case Post post:
@@ -318,7 +318,7 @@ internal sealed partial class ReplicaAgent : UntypedActor
         return _links.Receive(frame, _clock.GetTimestamp());
     }
 
-    private void OnCommand(ReplicaAgentProtocol.ICommand command)
+    private void OnCommand(ReplicaAgentProtocol.AgentCommand command)
     {
         if (command is ReplicaAgentProtocol.Track && _trackers.Add(Sender))
             Context.Watch(Sender);

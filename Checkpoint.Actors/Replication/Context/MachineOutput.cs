@@ -4,7 +4,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Replication;
 
 /// <summary>Everything that a <see cref="HostMachine"/> wants done. To be carried out in order.</summary>
-public abstract record MachineOutput
+public closed record MachineOutput
 {
     /// <summary>Give it to the link to that host. May be dropped when there is no link; never to be kept for a later process at that address.</summary>
     public sealed record Send(HostId To, HostMessage Message) : MachineOutput;

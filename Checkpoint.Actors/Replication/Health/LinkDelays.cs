@@ -57,10 +57,11 @@ internal sealed class LinkDelays(MachineContext context, ViewKeeper keeper)
 
     public void OnHeartbeatAnswered(HostId from, long sentAt) => _trips[from].OnAnswer(sentAt, context.Now);
 
-    public void OnReport(HostId from, HostMessage.Health health)
+    public Handled OnReport(HostId from, HostMessage.Health health)
     {
         if (health.Delays.Count == keeper.Current!.Hosts.Length)
             _reports[from] = (health, context.Now);
+        return Handled.Yes;
     }
 
     public void Measure()

@@ -81,10 +81,10 @@ internal sealed class Probation(MachineContext context, ViewKeeper keeper, Heart
             context.Send(host, new HostMessage.Echo(0, context.Now, Padding));
     }
 
-    public void OnAnswer(HostId from, HostMessage.EchoAnswer answer)
+    public Handled OnAnswer(HostId from, HostMessage.EchoAnswer answer)
     {
         if (!IsOn || !_targets.TryGetValue(from, out var target))
-            return;
+            return Handled.Yes;
         target.Slowest = answer.Slowest;
         if (answer.Padding.IsEmpty)
             target.Trips.OnAnswer(answer.SentAt, context.Now);
@@ -92,6 +92,7 @@ internal sealed class Probation(MachineContext context, ViewKeeper keeper, Heart
             target.LargeSentAt = Math.Max(target.LargeSentAt, answer.SentAt);
         if (answer.IsNeeded)
             End($"{from.Address} needs it, as a second full host or for its store");
+        return Handled.Yes;
     }
 
     private bool IsTarget(HostId host) => host != context.Self && !heartbeats.IsDead(host);

@@ -15,12 +15,13 @@ internal sealed class ProbationPeers(MachineContext context, ViewKeeper keeper, 
 
     public void OnState(HostId from, string state) => _states[from.Address] = (state, context.Now);
 
-    public void OnEcho(HostId from, HostMessage.Echo echo)
+    public Handled OnEcho(HostId from, HostMessage.Echo echo)
     {
         if (keeper.Current is not { } view || keeper.IsRetired)
-            return;
+            return Handled.Yes;
         var isNeeded = view.Hosts.Count(IsFull) < 2 || recovery.IsRecovering;
         context.Send(from, new HostMessage.EchoAnswer(view.Number, echo.SentAt, delays.Slowest, isNeeded, echo.Padding));
+        return Handled.Yes;
     }
 
     /// <summary>Forgets the hosts that have joined or fallen silent. The reports of a host that loses packets can be seconds apart.</summary>

@@ -6,66 +6,108 @@ namespace Checkpoint.Actors.Replication;
 /// <content>What the actors of this host ask for.</content>
 public sealed partial class HostMachine
 {
-    private void OnCommand(ICommand command, object caller)
+    private Handled OnCommand(AgentCommand command, object caller) => command switch
     {
-        switch (command)
+        GetAgentStatus { ListsAll: false, Name: { } name } status => TellStatusOf(caller, status, name),
+        GetAgentStatus status => TellStatus(caller, status),
+        GetWakeUps wakeUps => TellWakeUps(caller, wakeUps),
+        GetAgentFigures figures => TellFigures(caller, figures),
+        Untrack untrack => TakeUntrack(caller, untrack),
+        ReportRefusal refusal => TakeReportRefusal(caller, refusal),
+        ReportMissedChanges missed => TakeReportMissedChanges(caller, missed),
+        DeclareDead dead => OnDeclaredDead(dead, caller),
+        SaveAll save when _saver is null => SaveNothing(caller, save),
+        SaveAll save => TakeSaveAll(caller, save),
+        DrainHost drain => TakeDrainHost(caller, drain),
+        ServedCommand served => TakeServedCommand(caller, served),
+    };
+
+    private Handled TellStatusOf(object caller, GetAgentStatus status, CheckpointName name)
+    {
+        _context.Reply(caller, StatusOf(status.Number, _replicas.Named(name)));
+        return Handled.Yes;
+    }
+
+    private Handled TellStatus(object caller, GetAgentStatus status)
+    {
+        _context.Reply(caller, Status(status.Number, status.ListsAll));
+        return Handled.Yes;
+    }
+
+    private Handled TellWakeUps(object caller, GetWakeUps wakeUps)
+    {
+        _context.Reply(caller, new WakeUps(wakeUps.Number, _recovery.IsStarted ? _notes.Due(wakeUps.Before) : []));
+        return Handled.Yes;
+    }
+
+    private Handled TellFigures(object caller, GetAgentFigures figures)
+    {
+        _context.Reply(caller, FiguresReport.Make(_context, figures.Number, _keeper, _heartbeats, _journal, _replicas, _recovery) with
         {
-            case GetAgentStatus { ListsAll: false, Name: { } name } status:
-                _context.Reply(caller, StatusOf(status.Number, _replicas.Named(name)));
-                break;
-            case GetAgentStatus status:
-                _context.Reply(caller, Status(status.Number, status.ListsAll));
-                break;
-            case GetWakeUps wakeUps:
-                _context.Reply(caller, new WakeUps(wakeUps.Number, _recovery.IsStarted ? _notes.Due(wakeUps.Before) : []));
-                break;
-            case GetAgentFigures figures:
-                _context.Reply(caller, FiguresReport.Make(_context, figures.Number, _keeper, _heartbeats, _journal, _replicas, _recovery) with
-                {
-                    Alarms = Alarms,
-                    Delays = _delays.Links,
-                    Awaited = _stuck.Awaited,
-                    Store = StoreFigures,
-                    Hosts = Hosts,
-                    HasArrivedPeer = _keeper.Current?.Hosts.Any(host => _heartbeats.Known(host)?.HasEverArrived == true) == true,
-                    SectionsFill = _nearLimits.Ratio,
-                    JournalLosses = _repair.Losses,
-                    Mirrors = MirrorReports(),
-                });
-                break;
-            case Untrack untrack:
-                if (_replicas.Peek(untrack.Incarnation) is { IsTracked: true } tracked)
-                    tracked.Trackers.Remove(caller);
-                _context.Reply(caller, Done.Ok(untrack.Number));
-                break;
-            case ReportRefusal refusal:
-                _limitRefusals.OnRefused(refusal.Incarnation, refusal.Needed);
-                _context.Reply(caller, Done.Ok(refusal.Number));
-                break;
-            case ReportMissedChanges missed:
-                _missedChanges.OnReport(missed, caller);
-                _context.Reply(caller, Done.Ok(missed.Number));
-                break;
-            case DeclareDead dead:
-                OnDeclaredDead(dead, caller);
-                break;
-            case SaveAll save when _saver is not null:
-                _saver.SaveAll(save, caller);
-                break;
-            case DrainHost drain:
-                _drain.Begin(drain, caller);
-                break;
-            default:
-                if (Unavailable() is { } reason)
-                    _context.Reply(caller, Refusal(command, AisStatus.Unavailable, reason));
-                else
-                    OnServed(command, caller);
-                break;
-        }
+            Alarms = Alarms,
+            Delays = _delays.Links,
+            Awaited = _stuck.Awaited,
+            Store = StoreFigures,
+            Hosts = Hosts,
+            HasArrivedPeer = _keeper.Current?.Hosts.Any(host => _heartbeats.Known(host)?.HasEverArrived == true) == true,
+            SectionsFill = _nearLimits.Ratio,
+            JournalLosses = _repair.Losses,
+            Mirrors = MirrorReports(),
+        });
+        return Handled.Yes;
+    }
+
+    private Handled TakeUntrack(object caller, Untrack untrack)
+    {
+        if (_replicas.Peek(untrack.Incarnation) is { IsTracked: true } tracked)
+            tracked.Trackers.Remove(caller);
+        _context.Reply(caller, Done.Ok(untrack.Number));
+        return Handled.Yes;
+    }
+
+    private Handled TakeReportRefusal(object caller, ReportRefusal refusal)
+    {
+        _limitRefusals.OnRefused(refusal.Incarnation, refusal.Needed);
+        _context.Reply(caller, Done.Ok(refusal.Number));
+        return Handled.Yes;
+    }
+
+    private Handled TakeReportMissedChanges(object caller, ReportMissedChanges missed)
+    {
+        _missedChanges.OnReport(missed, caller);
+        _context.Reply(caller, Done.Ok(missed.Number));
+        return Handled.Yes;
+    }
+
+    private Handled SaveNothing(object caller, SaveAll save)
+    {
+        _context.Reply(caller, Done.Ok(save.Number));
+        return Handled.Yes;
+    }
+
+    private Handled TakeSaveAll(object caller, SaveAll save)
+    {
+        _saver!.SaveAll(save, caller);
+        return Handled.Yes;
+    }
+
+    private Handled TakeDrainHost(object caller, DrainHost drain)
+    {
+        _drain.Begin(drain, caller);
+        return Handled.Yes;
+    }
+
+    private Handled TakeServedCommand(object caller, ServedCommand served)
+    {
+        if (Unavailable() is { } reason)
+            _context.Reply(caller, Refusal(served, AisStatus.Unavailable, reason));
+        else
+            OnServed(served, caller);
+        return Handled.Yes;
     }
 
     /// <summary>The third way to know that hosts are dead, beside this machine's kernel and a host's own successor.</summary>
-    private void OnDeclaredDead(DeclareDead command, object caller)
+    private Handled OnDeclaredDead(DeclareDead command, object caller)
     {
         // A missing store's host is declared dead with it only while it is in the newest view.
         var stores = MissingStores.Where(store => command.Hosts.Contains(store.NameForOperators)).ToList();
@@ -85,41 +127,64 @@ public sealed partial class HostMachine
             ProposeNow();
             _context.Reply(caller, Done.Ok(command.Number));
         }
+
+        return Handled.Yes;
     }
 
-    private void OnServed(ICommand command, object caller)
+    private Handled OnServed(ServedCommand command, object caller) => command switch
     {
-        switch (command)
-        {
-            case Change change:
-                _changes.Submit(change, caller);
-                if (change is { WantsPrimary: true, Op: not ContentOp.Transaction { IsEmpty: true } })
-                    _claims.OnWrite(change.Incarnation);
-                break;
-            case Track track:
-                _tracking.Begin(track, caller);
-                break;
-            case RaiseProtocol raise:
-                _upgrade.Begin(raise, caller);
-                break;
-            case ListMirrored list:
-                _context.Reply(caller, ListMirrored(list));
-                break;
-            case ListDeleted list:
-                _context.Reply(caller, new DeletedList(list.Number, [.. list.Candidates.Where(_deletions.Contains)]));
-                break;
-            case GetLive live:
-                Live(live, caller);
-                break;
-            case Query query:
-                _requests.Submit(new QueryRequest(_context, _queries, query, caller));
-                break;
-            case Control control:
-                _requests.Submit(new ControlRequest(_context, _controls, control, caller));
-                break;
-            default:
-                throw new InvalidOperationException($"No rule takes {command.GetType().Name}.");
-        }
+        Change change => TakeChange(caller, change),
+        Track track => TakeTrack(caller, track),
+        RaiseProtocol raise => TakeRaiseProtocol(caller, raise),
+        ListMirrored list => TakeListMirrored(caller, list),
+        ListDeleted list => TakeListDeleted(caller, list),
+        GetLive live => Live(live, caller),
+        Query query => TakeQuery(caller, query),
+        Control control => TakeControl(caller, control),
+    };
+
+    private Handled TakeChange(object caller, Change change)
+    {
+        _changes.Submit(change, caller);
+        if (change is { WantsPrimary: true, Op: not ContentOp.Transaction { IsEmpty: true } })
+            _claims.OnWrite(change.Incarnation);
+        return Handled.Yes;
+    }
+
+    private Handled TakeTrack(object caller, Track track)
+    {
+        _tracking.Begin(track, caller);
+        return Handled.Yes;
+    }
+
+    private Handled TakeRaiseProtocol(object caller, RaiseProtocol raise)
+    {
+        _upgrade.Begin(raise, caller);
+        return Handled.Yes;
+    }
+
+    private Handled TakeListMirrored(object caller, ListMirrored list)
+    {
+        _context.Reply(caller, ListMirrored(list));
+        return Handled.Yes;
+    }
+
+    private Handled TakeListDeleted(object caller, ListDeleted list)
+    {
+        _context.Reply(caller, new DeletedList(list.Number, [.. list.Candidates.Where(_deletions.Contains)]));
+        return Handled.Yes;
+    }
+
+    private Handled TakeQuery(object caller, Query query)
+    {
+        _requests.Submit(new QueryRequest(_context, _queries, query, caller));
+        return Handled.Yes;
+    }
+
+    private Handled TakeControl(object caller, Control control)
+    {
+        _requests.Submit(new ControlRequest(_context, _controls, control, caller));
+        return Handled.Yes;
     }
 
     /// <summary>Left out or retired for good, or without a serving view for very long.</summary>
@@ -140,7 +205,7 @@ public sealed partial class HostMachine
         return _context.Now >= _unservedSince + _context.Options.UnavailableAfter ? "no view serves on this host" : null;
     }
 
-    private void Live(GetLive live, object caller)
+    private Handled Live(GetLive live, object caller)
     {
         // An entity asks this before its roll call, which every host has to answer.
         foreach (var host in _keeper.Current?.Hosts ?? [])
@@ -150,6 +215,7 @@ public sealed partial class HostMachine
                 live.Number, AisStatus.TryAgain, _recovery.IsRecovering ? _recovery.WhyRecovering : "no view serves", _keeper.Number, _keeper.Current?.Hosts ?? [], []));
         else
             _context.Reply(caller, LiveOf(live, [.. _replicas.Named(live.Name).Where(replica => replica is { IsDeleted: false, IsJournal: false }).OrderBy(replica => replica.Id)]));
+        return Handled.Yes;
     }
 
     private Live LiveOf(GetLive live, IReadOnlyList<Replica> replicas) =>
@@ -165,7 +231,7 @@ public sealed partial class HostMachine
     private static bool IsEmpty(Replica replica) =>
         replica.Table is { BytesUsed: 0 } table && table.Count <= (replica.State.Attributes.HasDefaultSection ? 1 : 0);
 
-    private static IReply Refusal(ICommand command, AisStatus status, string reason) => command switch
+    private static IReply Refusal(AgentCommand command, AisStatus status, string reason) => command switch
     {
         Change change => new ChangeAnswer(change.Number, new ContentResult(status, reason)),
         Query query => new QueryAnswer(query.Number, new QueryResult.Refused(status, reason), query.Room),

@@ -12,34 +12,43 @@ public sealed partial class HostMachine
         if (_keeper.IsDiverged && message is not HostMessage.Beat)
             return; // Only the journal can say which history a view number belongs to.
         _heartbeats.Of(from).SaidAt = _context.Now;
-        switch (message)
-        {
-            case HostMessage.Beat beat:
-                OnBeat(from, beat);
-                return;
-            case HostMessage.Row row:
-                _keeper.OnRowTold(from, row);
-                return;
-            case HostMessage.ChangeAnswer answer:
-                _changes.OnAnswer(answer); // A fact of an earlier view is a fact still.
-                return;
-            case HostMessage.Echo echo:
-                _probationPeers.OnEcho(from, echo);
-                return;
-            case HostMessage.EchoAnswer answer:
-                _probation.OnAnswer(from, answer);
-                return;
-            case HostMessage.OnProbation probation:
-                _probationPeers.OnState(from, probation.State);
-                return;
-        }
+        OnAnyView(from, message);
+    }
 
+    private Handled OnAnyView(HostId from, HostMessage message) => message switch
+    {
+        HostMessage.Beat beat => TakeBeat(from, beat),
+        HostMessage.Row row => _keeper.OnRowTold(from, row),
+        HostMessage.ChangeAnswer answer => _changes.OnAnswer(answer), // A fact of an earlier view is a fact still.
+        HostMessage.Echo echo => _probationPeers.OnEcho(from, echo),
+        HostMessage.EchoAnswer answer => _probation.OnAnswer(from, answer),
+        HostMessage.OnProbation probation => TakeOnProbation(from, probation),
+        HostMessage.InView inView => OnInView(from, inView),
+        // The agent passes these on to other actors.
+        HostMessage.Letter or HostMessage.MemberOffer or HostMessage.MemberReport => Handled.Yes,
+    };
+
+    private Handled TakeBeat(HostId from, HostMessage.Beat beat)
+    {
+        OnBeat(from, beat);
+        return Handled.Yes;
+    }
+
+    private Handled TakeOnProbation(HostId from, HostMessage.OnProbation probation)
+    {
+        _probationPeers.OnState(from, probation.State);
+        return Handled.Yes;
+    }
+
+    private Handled OnInView(HostId from, HostMessage.InView message)
+    {
         if (message.View < _keeper.Number)
             _keeper.TellRow(from);
         else if (message.View > _keeper.Number)
             _journal.WantRead();
         else if (_keeper.Current is { } view && view.Contains(from) && !_keeper.IsRetired)
             OnCurrent(from, message);
+        return Handled.Yes;
     }
 
     private void OnBeat(HostId from, HostMessage.Beat beat)
@@ -92,47 +101,54 @@ public sealed partial class HostMachine
         }
     }
 
-    private void OnCurrent(HostId from, HostMessage message)
+    private Handled OnCurrent(HostId from, HostMessage.InView message) => message switch
     {
-        switch (message)
-        {
-            case HostMessage.BeatAck ack:
-                OnAck(from, ack);
-                break;
-            case HostMessage.GossipVerdict verdict:
-                _gossip.OnVerdict(from, verdict.Unreachable);
-                break;
-            case HostMessage.Health health:
-                _delays.OnReport(from, health);
-                break;
-            case HostMessage.Credentials credentials:
-                _credentials.OnReport(from, credentials);
-                break;
-            case HostMessage.LimitReached reached:
-                _limitRefusals.OnReport(reached);
-                break;
-            case HostMessage.SlowVerdict verdict:
-                _leave.OnVerdict(from, verdict.Reason);
-                break;
-            case HostMessage.Recover recover:
-                _recovery.OnRecover(from, recover);
-                break;
-            case HostMessage.Logs logs:
-                _recovery.OnLogs(from, logs);
-                break;
-            case HostMessage.Start start:
-                _recovery.OnStart(from, start);
-                break;
-            default:
-                if (_recovery.IsStarted)
-                    OnStartedMessage(from, message);
-                else if (_early.Count < EarlyMax)
-                    _early.Enqueue((from, message));
-                break;
-        }
+        HostMessage.BeatAck ack => OnAck(from, ack),
+        HostMessage.GossipVerdict verdict => TakeGossipVerdict(from, verdict),
+        HostMessage.Health health => _delays.OnReport(from, health),
+        HostMessage.Credentials credentials => TakeCredentials(from, credentials),
+        HostMessage.LimitReached reached => TakeLimitReached(reached),
+        HostMessage.SlowVerdict verdict => TakeSlowVerdict(from, verdict),
+        HostMessage.Recover recover => _recovery.OnRecover(from, recover),
+        HostMessage.Logs logs => _recovery.OnLogs(from, logs),
+        HostMessage.Start start => _recovery.OnStart(from, start),
+        HostMessage.InStartedView started => TakeInStartedView(from, started),
+    };
+
+    private Handled TakeGossipVerdict(HostId from, HostMessage.GossipVerdict verdict)
+    {
+        _gossip.OnVerdict(from, verdict.Unreachable);
+        return Handled.Yes;
     }
 
-    private void OnAck(HostId from, HostMessage.BeatAck ack)
+    private Handled TakeCredentials(HostId from, HostMessage.Credentials credentials)
+    {
+        _credentials.OnReport(from, credentials);
+        return Handled.Yes;
+    }
+
+    private Handled TakeLimitReached(HostMessage.LimitReached reached)
+    {
+        _limitRefusals.OnReport(reached);
+        return Handled.Yes;
+    }
+
+    private Handled TakeSlowVerdict(HostId from, HostMessage.SlowVerdict verdict)
+    {
+        _leave.OnVerdict(from, verdict.Reason);
+        return Handled.Yes;
+    }
+
+    private Handled TakeInStartedView(HostId from, HostMessage.InStartedView started)
+    {
+        if (_recovery.IsStarted)
+            OnStartedMessage(from, started);
+        else if (_early.Count < EarlyMax)
+            _early.Enqueue((from, started));
+        return Handled.Yes;
+    }
+
+    private Handled OnAck(HostId from, HostMessage.BeatAck ack)
     {
         _heartbeats.OnAck(_keeper.Current!, from, ack.SentAt);
         _delays.OnHeartbeatAnswered(from, ack.SentAt);
@@ -140,94 +156,117 @@ public sealed partial class HostMachine
         skew.Add(ack.SentAt, ack.Wall, _context.Now, _context.Wall);
         _skews.Look(from, skew);
         HasClockCorrections = _keeper.Current!.Hosts.Any(host => CorrectionOf(host) != 0);
+        return Handled.Yes;
     }
 
-    private void OnStartedMessage(HostId from, HostMessage message)
+    private Handled OnStartedMessage(HostId from, HostMessage.InStartedView message) => message switch
     {
-        switch (message)
-        {
-            case HostMessage.Append append:
-                _updates.OnAppend(from, append);
-                break;
-            case HostMessage.Ack ack:
-                _replicas.Find(ack.Incarnation)?.Orderer?.OnAck(from, ack);
-                break;
-            case HostMessage.AwaitsCommit awaits:
-                _replicas.Find(awaits.Incarnation)?.Orderer?.OnCommitAwaited(from, awaits.Sequence);
-                break;
-            case HostMessage.Change change:
-                _executor.OnChange(from, change);
-                break;
-            case HostMessage.Query query:
-                _queries.OnQuery(from, query);
-                break;
-            case HostMessage.QueryAnswer answer:
-                _queries.OnAnswer(answer);
-                break;
-            case HostMessage.Control control:
-                _controls.OnControl(from, control);
-                break;
-            case HostMessage.ControlAnswer answer:
-                _controls.OnAnswer(answer);
-                break;
-            case HostMessage.Inquire inquire:
-                _executor.OnInquire(from, inquire);
-                break;
-            case HostMessage.Fates fates:
-                _changes.OnFates(fates);
-                break;
-            case HostMessage.Save save:
-                OnSave(from, save);
-                break;
-            case HostMessage.Saved saved:
-                if (_replicas.Peek(saved.Incarnation) is { } replica)
-                    _barriers.OnSaved(from, replica, saved.Sequence, saved.IsDeferred);
-                break;
-            default:
-                OnReplicaMessage(from, message);
-                break;
-        }
+        HostMessage.Append append => TakeAppend(from, append),
+        HostMessage.Ack ack => TakeAck(from, ack),
+        HostMessage.AwaitsCommit awaits => TakeAwaitsCommit(from, awaits),
+        HostMessage.Change change => TakeChange(from, change),
+        HostMessage.Query query => TakeQuery(from, query),
+        HostMessage.QueryAnswer answer => _queries.OnAnswer(answer),
+        HostMessage.Control control => TakeControl(from, control),
+        HostMessage.ControlAnswer answer => _controls.OnAnswer(answer),
+        HostMessage.Inquire inquire => _executor.OnInquire(from, inquire),
+        HostMessage.Fates fates => _changes.OnFates(fates),
+        HostMessage.Save save => OnSave(from, save),
+        HostMessage.Saved saved => TakeSaved(from, saved),
+        HostMessage.AboutReplica about => OnReplicaMessage(from, about),
+    };
+
+    private Handled TakeAppend(HostId from, HostMessage.Append append)
+    {
+        _updates.OnAppend(from, append);
+        return Handled.Yes;
     }
 
-    private void OnReplicaMessage(HostId from, HostMessage message)
+    private Handled TakeAck(HostId from, HostMessage.Ack ack)
     {
-        switch (message)
-        {
-            case HostMessage.Fetch fetch:
-                _updates.OnFetch(from, fetch);
-                break;
-            case HostMessage.Fetched fetched:
-                _replicas.Find(fetched.Incarnation)?.Orderer?.OnFetched(fetched.Entries);
-                break;
-            case HostMessage.HandedOver over:
-                _updates.OnHandedOver(from, over);
-                break;
-            case HostMessage.HandedOverAck ack:
-                _repeats.Confirm(ack.Incarnation, ack.Sequence, from);
-                break;
-            case HostMessage.Drop drop:
-                _updates.OnDrop(from, drop);
-                break;
-            case HostMessage.DropAck ack:
-                _repeats.Confirm(ack.Incarnation, 0, from);
-                break;
-            case HostMessage.FillStart start:
-                _updates.OnFillStart(from, start);
-                break;
-            case HostMessage.FillPiece piece:
-                _updates.OnFillPiece(from, piece);
-                break;
-            case HostMessage.FillAck ack:
-                _replicas.Find(ack.Incarnation)?.Orderer?.Fills.OnAck(from, ack);
-                break;
-            case HostMessage.IdleSnapshots batch:
-                _idleTransfers.OnSnapshots(from, batch, _updates.OrdererChanged);
-                break;
-            case HostMessage.IdleSnapshotsAck ack:
-                _idleTransfers.OnAck(from, ack);
-                break;
-            default:
-                throw new InvalidOperationException($"No rule takes {message.GetType().Name}.");
-        }
+        _replicas.Find(ack.Incarnation)?.Orderer?.OnAck(from, ack);
+        return Handled.Yes;
+    }
+
+    private Handled TakeAwaitsCommit(HostId from, HostMessage.AwaitsCommit awaits)
+    {
+        _replicas.Find(awaits.Incarnation)?.Orderer?.OnCommitAwaited(from, awaits.Sequence);
+        return Handled.Yes;
+    }
+
+    private Handled TakeChange(HostId from, HostMessage.Change change)
+    {
+        _executor.OnChange(from, change);
+        return Handled.Yes;
+    }
+
+    private Handled TakeQuery(HostId from, HostMessage.Query query)
+    {
+        _queries.OnQuery(from, query);
+        return Handled.Yes;
+    }
+
+    private Handled TakeControl(HostId from, HostMessage.Control control)
+    {
+        _controls.OnControl(from, control);
+        return Handled.Yes;
+    }
+
+    private Handled TakeSaved(HostId from, HostMessage.Saved saved)
+    {
+        if (_replicas.Peek(saved.Incarnation) is { } replica)
+            _barriers.OnSaved(from, replica, saved.Sequence, saved.IsDeferred);
+        return Handled.Yes;
+    }
+
+    private Handled OnReplicaMessage(HostId from, HostMessage.AboutReplica message) => message switch
+    {
+        HostMessage.Fetch fetch => _updates.OnFetch(from, fetch),
+        HostMessage.Fetched fetched => TakeFetched(fetched),
+        HostMessage.HandedOver over => _updates.OnHandedOver(from, over),
+        HostMessage.HandedOverAck ack => TakeHandedOverAck(from, ack),
+        HostMessage.Drop drop => _updates.OnDrop(from, drop),
+        HostMessage.DropAck ack => TakeDropAck(from, ack),
+        HostMessage.FillStart start => TakeFillStart(from, start),
+        HostMessage.FillPiece piece => _updates.OnFillPiece(from, piece),
+        HostMessage.FillAck ack => TakeFillAck(from, ack),
+        HostMessage.IdleSnapshots batch => _idleTransfers.OnSnapshots(from, batch, _updates.OrdererChanged),
+        HostMessage.IdleSnapshotsAck ack => TakeIdleSnapshotsAck(from, ack),
+    };
+
+    private Handled TakeFetched(HostMessage.Fetched fetched)
+    {
+        _replicas.Find(fetched.Incarnation)?.Orderer?.OnFetched(fetched.Entries);
+        return Handled.Yes;
+    }
+
+    private Handled TakeHandedOverAck(HostId from, HostMessage.HandedOverAck ack)
+    {
+        _repeats.Confirm(ack.Incarnation, ack.Sequence, from);
+        return Handled.Yes;
+    }
+
+    private Handled TakeDropAck(HostId from, HostMessage.DropAck ack)
+    {
+        _repeats.Confirm(ack.Incarnation, 0, from);
+        return Handled.Yes;
+    }
+
+    private Handled TakeFillStart(HostId from, HostMessage.FillStart start)
+    {
+        _updates.OnFillStart(from, start);
+        return Handled.Yes;
+    }
+
+    private Handled TakeFillAck(HostId from, HostMessage.FillAck ack)
+    {
+        _replicas.Find(ack.Incarnation)?.Orderer?.Fills.OnAck(from, ack);
+        return Handled.Yes;
+    }
+
+    private Handled TakeIdleSnapshotsAck(HostId from, HostMessage.IdleSnapshotsAck ack)
+    {
+        _idleTransfers.OnAck(from, ack);
+        return Handled.Yes;
     }
 }

@@ -126,11 +126,12 @@ public sealed partial class HostMachine
     }
 
     /// <summary>A save request also implies that the update is committed.</summary>
-    private void OnSave(HostId from, HostMessage.Save save)
+    private Handled OnSave(HostId from, HostMessage.Save save)
     {
         if (_replicas.Find(save.Incarnation) is { IsFull: true, Orderer: null } follower)
             _replicas.Advance(follower, save.Sequence);
         if (_replicas.Find(save.Incarnation) is { } replica)
             _saver?.OnAsked(from, replica, save.Sequence);
+        return Handled.Yes;
     }
 }

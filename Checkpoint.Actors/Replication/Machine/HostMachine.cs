@@ -44,7 +44,7 @@ public sealed partial class HostMachine
     private readonly ShownSections? _shown;
     private readonly SkewWatch _skews;
     private readonly LeaseWatch _leases;
-    private readonly Queue<(HostId From, HostMessage Message)> _early = new();
+    private readonly Queue<(HostId From, HostMessage.InStartedView Message)> _early = new();
     private long _steppedAt = long.MinValue;
     private readonly Expirations _expirations;
     private long _unservedSince = long.MinValue;
@@ -173,59 +173,7 @@ public sealed partial class HostMachine
         if (_steppedAt != long.MinValue && now - _steppedAt > 2 * _context.Options.Heartbeat)
             OnStoodStill(now - _steppedAt);
         _steppedAt = now;
-        switch (input)
-        {
-            case MachineInput.Tick:
-                Tick();
-                break;
-            case MachineInput.FromHost message:
-                OnMessage(message.From, message.Message);
-                break;
-            case MachineInput.Local local:
-                OnCommand(local.Command, local.Caller);
-                break;
-            case MachineInput.Continue:
-                _context.Jobs.Continue();
-                break;
-            case MachineInput.Forget forget:
-                foreach (var replica in _replicas.All)
-                    if (replica.IsTracked)
-                        replica.Trackers.Remove(forget.Caller);
-                break;
-            case MachineInput.Stored stored:
-                _saver!.OnResult(stored.Outcome);
-                break;
-            case MachineInput.RedoAppended appended:
-                _saver!.Redo.OnAppended(appended.Batches, appended.Failure);
-                break;
-            case MachineInput.StoreChanged:
-                _saver!.OnStoreChanged();
-                break;
-            case MachineInput.Backlogs backlogs:
-                _context.Backlogs.Add(backlogs.ByHost);
-                break;
-            case MachineInput.ShardStarted:
-                _hasShard = true;
-                _heartbeats.Hurry();
-                break;
-            case MachineInput.Memory memory:
-                (_quota.IsOutOfMemory, _quota.IsPaused) = (memory.IsExhausted, memory.IsCritical);
-                _heartbeats.Hurry(); // The orderers elsewhere are told with the next tick.
-                break;
-            case MachineInput.Arrived:
-                _keeper.HasArrived = true;
-                _heartbeats.Hurry();
-                break;
-            case MachineInput.Retire:
-                _keeper.Retire();
-                EndAll("this host has left the cluster");
-                SendBeats();
-                break;
-            default:
-                OnViewInput(input);
-                break;
-        }
-
+        Take(input);
         _saver?.Proceed();
         BeginRest(input);
         _shown?.ServeUntil(_recovery.IsStarted ? _keeper.LeaseUntil : long.MinValue);
@@ -327,72 +275,205 @@ public sealed partial class HostMachine
             ConnectStore(_saver);
     }
 
-    private void OnViewInput(MachineInput input)
+    private Handled Take(MachineInput input) => input switch
     {
-        switch (input)
-        {
-            case MachineInput.Membership membership:
-                _keeper.Releases = membership.Releases;
-                _keeper.OnMembership(membership.Up);
-                _gossip.OnMembership(membership.Unreachable);
-                break;
-            case MachineInput.Drained drained:
-                _keeper.OnDrained(drained.Host);
-                _verdicts.OnDrained(drained.Host);
-                break;
-            case MachineInput.Awaits awaits:
-                _heartbeats.Of(awaits.Host).AwaitedAt = _context.Now;
-                break;
-            case MachineInput.KnownDead dead:
-                _keeper.OnKnownDead(dead.Host, dead.Why);
-                ProposeNow();
-                break;
-            case MachineInput.Left left:
-                _heartbeats.Of(left.Host).HasLeft = true;
-                _keeper.OnKnownDead(left.Host, "it has left");
-                ProposeNow();
-                break;
-            case MachineInput.Suspect suspect when suspect.Host != _context.Self && !_heartbeats.IsDead(suspect.Host):
-                _heartbeats.Doubt(suspect.Host);
-                _context.Out(new MachineOutput.Probe(suspect.Host));
-                break;
-            case MachineInput.Suspect:
-                break;
-            case MachineInput.Listens alive:
-                _heartbeats.Trust(alive.Host);
-                break;
-            case MachineInput.Refuses refusing:
-                _heartbeats.EndDoubt(refusing.Host);
-                ProposeNow();
-                break;
-            case MachineInput.ViewRow row:
-                _journal.OnAnswer(wasRead: true);
-                _repair.OnRows(row.Kept);
-                ProposeNow();
-                break;
-            case MachineInput.ViewAppended appended:
-                _journal.OnAnswer(wasRead: appended.Newest is not null);
-                if (appended.Newest is not null)
-                    _repair.OnRows(appended.Kept);
-                break;
-            case MachineInput.Yield yield:
-                _keeper.Yield(yield.Why);
-                break;
-            case MachineInput.JournalHealth health:
-                _journalAlarm = health.Alarm;
-                break;
-            case MachineInput.LocalAlarms local:
-                _localAlarms = local.Alarms;
-                break;
-            case MachineInput.Credentials credentials:
-                _credentials.OnOwn(credentials);
-                break;
-            case MachineInput.JournalAway:
-                _journal.OnAway();
-                break;
-            default:
-                throw new InvalidOperationException($"No rule takes {input.GetType().Name}.");
-        }
+        MachineInput.Tick => TakeTick(),
+        MachineInput.FromHost message => TakeFromHost(message),
+        MachineInput.Local local => OnCommand(local.Command, local.Caller),
+        MachineInput.Continue => TakeContinue(),
+        MachineInput.Forget forget => TakeForget(forget),
+        MachineInput.Stored stored => _saver!.OnResult(stored.Outcome),
+        MachineInput.RedoAppended appended => TakeRedoAppended(appended),
+        MachineInput.StoreChanged => _saver!.OnStoreChanged(),
+        MachineInput.Backlogs backlogs => TakeBacklogs(backlogs),
+        MachineInput.ShardStarted => TakeShardStarted(),
+        MachineInput.Memory memory => TakeMemory(memory),
+        MachineInput.Arrived => TakeArrived(),
+        MachineInput.Retire => TakeRetire(),
+        MachineInput.ClusterNews news => OnViewInput(news),
+    };
+
+    private Handled TakeTick()
+    {
+        Tick();
+        return Handled.Yes;
+    }
+
+    private Handled TakeFromHost(MachineInput.FromHost message)
+    {
+        OnMessage(message.From, message.Message);
+        return Handled.Yes;
+    }
+
+    private Handled TakeContinue()
+    {
+        _context.Jobs.Continue();
+        return Handled.Yes;
+    }
+
+    private Handled TakeForget(MachineInput.Forget forget)
+    {
+        foreach (var replica in _replicas.All)
+            if (replica.IsTracked)
+                replica.Trackers.Remove(forget.Caller);
+        return Handled.Yes;
+    }
+
+    private Handled TakeRedoAppended(MachineInput.RedoAppended appended)
+    {
+        _saver!.Redo.OnAppended(appended.Batches, appended.Failure);
+        return Handled.Yes;
+    }
+
+    private Handled TakeBacklogs(MachineInput.Backlogs backlogs)
+    {
+        _context.Backlogs.Add(backlogs.ByHost);
+        return Handled.Yes;
+    }
+
+    private Handled TakeShardStarted()
+    {
+        _hasShard = true;
+        _heartbeats.Hurry();
+        return Handled.Yes;
+    }
+
+    private Handled TakeMemory(MachineInput.Memory memory)
+    {
+        (_quota.IsOutOfMemory, _quota.IsPaused) = (memory.IsExhausted, memory.IsCritical);
+        _heartbeats.Hurry(); // The orderers elsewhere are told with the next tick.
+        return Handled.Yes;
+    }
+
+    private Handled TakeArrived()
+    {
+        _keeper.HasArrived = true;
+        _heartbeats.Hurry();
+        return Handled.Yes;
+    }
+
+    private Handled TakeRetire()
+    {
+        _keeper.Retire();
+        EndAll("this host has left the cluster");
+        SendBeats();
+        return Handled.Yes;
+    }
+
+    private Handled OnViewInput(MachineInput.ClusterNews input) => input switch
+    {
+        MachineInput.Membership membership => TakeMembership(membership),
+        MachineInput.Drained drained => TakeDrained(drained),
+        MachineInput.Awaits awaits => TakeAwaits(awaits),
+        MachineInput.KnownDead dead => TakeKnownDead(dead),
+        MachineInput.Left left => TakeLeft(left),
+        MachineInput.Suspect suspect when suspect.Host != _context.Self && !_heartbeats.IsDead(suspect.Host) => Probe(suspect),
+        MachineInput.Suspect => Handled.Yes,
+        MachineInput.Listens alive => TakeListens(alive),
+        MachineInput.Refuses refusing => TakeRefuses(refusing),
+        MachineInput.ViewRow row => TakeViewRow(row),
+        MachineInput.ViewAppended appended => TakeViewAppended(appended),
+        MachineInput.Yield yield => TakeYield(yield),
+        MachineInput.JournalHealth health => TakeJournalHealth(health),
+        MachineInput.LocalAlarms local => TakeLocalAlarms(local),
+        MachineInput.Credentials credentials => TakeCredentials(credentials),
+        MachineInput.JournalAway => _journal.OnAway(),
+    };
+
+    private Handled TakeMembership(MachineInput.Membership membership)
+    {
+        _keeper.Releases = membership.Releases;
+        _keeper.OnMembership(membership.Up);
+        _gossip.OnMembership(membership.Unreachable);
+        return Handled.Yes;
+    }
+
+    private Handled TakeDrained(MachineInput.Drained drained)
+    {
+        _keeper.OnDrained(drained.Host);
+        _verdicts.OnDrained(drained.Host);
+        return Handled.Yes;
+    }
+
+    private Handled TakeAwaits(MachineInput.Awaits awaits)
+    {
+        _heartbeats.Of(awaits.Host).AwaitedAt = _context.Now;
+        return Handled.Yes;
+    }
+
+    private Handled TakeKnownDead(MachineInput.KnownDead dead)
+    {
+        _keeper.OnKnownDead(dead.Host, dead.Why);
+        ProposeNow();
+        return Handled.Yes;
+    }
+
+    private Handled TakeLeft(MachineInput.Left left)
+    {
+        _heartbeats.Of(left.Host).HasLeft = true;
+        _keeper.OnKnownDead(left.Host, "it has left");
+        ProposeNow();
+        return Handled.Yes;
+    }
+
+    private Handled Probe(MachineInput.Suspect suspect)
+    {
+        _heartbeats.Doubt(suspect.Host);
+        _context.Out(new MachineOutput.Probe(suspect.Host));
+        return Handled.Yes;
+    }
+
+    private Handled TakeListens(MachineInput.Listens alive)
+    {
+        _heartbeats.Trust(alive.Host);
+        return Handled.Yes;
+    }
+
+    private Handled TakeRefuses(MachineInput.Refuses refusing)
+    {
+        _heartbeats.EndDoubt(refusing.Host);
+        ProposeNow();
+        return Handled.Yes;
+    }
+
+    private Handled TakeViewRow(MachineInput.ViewRow row)
+    {
+        _journal.OnAnswer(wasRead: true);
+        _repair.OnRows(row.Kept);
+        ProposeNow();
+        return Handled.Yes;
+    }
+
+    private Handled TakeViewAppended(MachineInput.ViewAppended appended)
+    {
+        _journal.OnAnswer(wasRead: appended.Newest is not null);
+        if (appended.Newest is not null)
+            _repair.OnRows(appended.Kept);
+        return Handled.Yes;
+    }
+
+    private Handled TakeYield(MachineInput.Yield yield)
+    {
+        _keeper.Yield(yield.Why);
+        return Handled.Yes;
+    }
+
+    private Handled TakeJournalHealth(MachineInput.JournalHealth health)
+    {
+        _journalAlarm = health.Alarm;
+        return Handled.Yes;
+    }
+
+    private Handled TakeLocalAlarms(MachineInput.LocalAlarms local)
+    {
+        _localAlarms = local.Alarms;
+        return Handled.Yes;
+    }
+
+    private Handled TakeCredentials(MachineInput.Credentials credentials)
+    {
+        _credentials.OnOwn(credentials);
+        return Handled.Yes;
     }
 
     private void Tick()

@@ -153,10 +153,11 @@ internal sealed partial class Saver(
     public void Flush() => _nextAt = long.MinValue;
 
     /// <summary>The next commit finds the damage, and the store is then written again from memory.</summary>
-    public void OnStoreChanged()
+    public Handled OnStoreChanged()
     {
         _mustCommit = true;
         Flush();
+        return Handled.Yes;
     }
 
     /// <summary>For a host on probation: commits the unchanged header, unless a commit is in flight.</summary>
@@ -195,12 +196,13 @@ internal sealed partial class Saver(
             AnswerStops(AisStatus.Ok);
     }
 
-    public void OnResult(SectionMapProtocol.SaveResult outcome)
+    public Handled OnResult(SectionMapProtocol.SaveResult outcome)
     {
         TakeResult(outcome);
         Redo.OnStored(isFailing: Failure is not null);
         if (Redo.Failure is not null)
             Redo.Retry(Lag);
+        return Handled.Yes;
     }
 
     /// <summary>Drops the changes that wait for the next batch.</summary>

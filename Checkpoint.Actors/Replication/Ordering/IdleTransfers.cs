@@ -41,7 +41,7 @@ internal sealed class IdleTransfers(MachineContext context, ViewKeeper keeper, H
             SendBatch(view);
     }
 
-    public void OnSnapshots(HostId from, HostMessage.IdleSnapshots batch, Action<Replica> becameFull)
+    public Handled OnSnapshots(HostId from, HostMessage.IdleSnapshots batch, Action<Replica> becameFull)
     {
         foreach (var snapshot in batch.Snapshots)
         {
@@ -56,6 +56,7 @@ internal sealed class IdleTransfers(MachineContext context, ViewKeeper keeper, H
         }
 
         context.Send(from, new HostMessage.IdleSnapshotsAck(batch.View, batch.Number));
+        return Handled.Yes;
     }
 
     public void OnAck(HostId from, HostMessage.IdleSnapshotsAck ack) => repeats.Confirm(default, ack.Number, from);

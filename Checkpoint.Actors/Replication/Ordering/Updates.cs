@@ -46,7 +46,7 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
             append.View, append.Incarnation, append.Tenure, replica.Log.End, Math.Min(replica.Mark, replica.Log.End), hasGap, replica.IsSetAside));
     }
 
-    public void OnHandedOver(HostId from, HostMessage.HandedOver over)
+    public Handled OnHandedOver(HostId from, HostMessage.HandedOver over)
     {
         if (replicas.Find(over.Incarnation) is { } replica && replica.Tenure < over.Sequence)
         {
@@ -62,14 +62,16 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
         }
 
         context.Send(from, new HostMessage.HandedOverAck(over.View, over.Incarnation, over.Sequence));
+        return Handled.Yes;
     }
 
-    public void OnDrop(HostId from, HostMessage.Drop drop)
+    public Handled OnDrop(HostId from, HostMessage.Drop drop)
     {
         if (replicas.Find(drop.Incarnation) is { } replica)
             replicas.Drop(replica, isForGood: true);
         replicas.Dropped.Add(drop.Incarnation);
         context.Send(from, new HostMessage.DropAck(drop.View, drop.Incarnation));
+        return Handled.Yes;
     }
 
     /// <summary>The hand-over is stable here. The old orderer tells everybody; the new one begins.</summary>
@@ -132,10 +134,10 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
         AckFill(from, replica, start.View);
     }
 
-    public void OnFillPiece(HostId from, HostMessage.FillPiece piece)
+    public Handled OnFillPiece(HostId from, HostMessage.FillPiece piece)
     {
         if (replicas.Find(piece.Incarnation) is not { Fill: { } fill } replica || fill.Id != piece.Fill || replica.OrdererHost != from)
-            return;
+            return Handled.Yes;
         if (Take(replica, fill, piece) is { } table)
         {
             replicas.HoldFilled(replica, () => table);
@@ -144,6 +146,7 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
         }
 
         AckFill(from, replica, piece.View);
+        return Handled.Yes;
     }
 
     /// <summary>
@@ -171,10 +174,11 @@ internal sealed class Updates(MachineContext context, ViewKeeper keeper, Replica
         BecomeFull(replica);
     }
 
-    public void OnFetch(HostId from, HostMessage.Fetch fetch)
+    public Handled OnFetch(HostId from, HostMessage.Fetch fetch)
     {
         if (replicas.Find(fetch.Incarnation) is { IsFull: true } replica && fetch.From >= replica.Log.First && fetch.From <= replica.Log.End)
             context.Send(from, new HostMessage.Fetched(fetch.View, fetch.Incarnation, replica.Log.Slice(fetch.From, context.Options.RoundBytesMax)));
+        return Handled.Yes;
     }
 
     /// <summary>

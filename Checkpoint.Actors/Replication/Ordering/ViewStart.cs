@@ -80,29 +80,32 @@ internal sealed class ViewStart(MachineContext context, ViewKeeper keeper, Heart
     }
 
     /// <summary>The question is repeated at each heartbeat, and a long answer may still be on its way.</summary>
-    public void OnRecover(HostId from, HostMessage.Recover question)
+    public Handled OnRecover(HostId from, HostMessage.Recover question)
     {
         if (keeper.Current?.Hosts[0] != from || (_answered.Form == question.Form && !context.IsResendDue(from, _answered.Until)))
-            return;
+            return Handled.Yes;
         var logs = OwnLogs(question);
         _answered = (question.Form, context.Now + TravelTime(logs));
         context.Send(from, logs);
+        return Handled.Yes;
     }
 
-    public void OnLogs(HostId from, HostMessage.Logs logs)
+    public Handled OnLogs(HostId from, HostMessage.Logs logs)
     {
         keeper.EvictedLeases.OnReport(from, logs.LeasesLeft);
         if (logs.Form != _question.Form)
-            return;
+            return Handled.Yes;
         if (keeper.Current is { } view && view.Hosts[0] == context.Self && view.Contains(from) && _logs.TryAdd(from, logs))
             TryStart(view);
+        return Handled.Yes;
     }
 
-    public void OnStart(HostId from, HostMessage.Start start)
+    public Handled OnStart(HostId from, HostMessage.Start start)
     {
         if (keeper.Current is { } view && view.Hosts[0] == from && !IsStarted)
             CarryOut(view, start);
         heartbeats.Hurry(); // The next beat says that we have it.
+        return Handled.Yes;
     }
 
     public void Tick()

@@ -352,32 +352,17 @@ internal sealed class Replica(IncarnationState state)
     {
         if (entry.Sequence <= StartEnd)
             return; // START told the state as of there.
-        switch (entry.Body)
+        if (entry.Body is LogBody.Full full && !FullHosts.Contains(full.Host))
+            FullHosts = [.. FullHosts, full.Host];
+        State = entry.Body switch
         {
-            case LogBody.Created:
-            case LogBody.Deleted:
-            case LogBody.Noted:
-            case LogBody.Compare:
-                break;
-            case LogBody.ReplicaAdded added:
-                if (!State.Replicas.Contains(added.Host))
-                    State = State with { Replicas = [.. State.Replicas, added.Host] };
-                break;
-            case LogBody.RemoteActive:
-                State = State with { Active = HostId.Remote, Replicas = [.. State.Replicas.Union([HostId.Remote])] };
-                break;
-            case LogBody.Full full:
-                if (!FullHosts.Contains(full.Host))
-                    FullHosts = [.. FullHosts, full.Host];
-                break;
-            case LogBody.HandOver over:
-                State = State.After(over);
-                break;
-            default:
-                State = State.WithStored(entry.Body)
-                    ?? throw new InvalidOperationException($"No rule takes in {entry.Body.GetType().Name}.");
-                break;
-        }
+            LogBody.ReplicaAdded added when State.Replicas.Contains(added.Host) => State,
+            LogBody.ReplicaAdded added => State with { Replicas = [.. State.Replicas, added.Host] },
+            LogBody.RemoteActive => State with { Active = HostId.Remote, Replicas = [.. State.Replicas.Union([HostId.Remote])] },
+            LogBody.HandOver over => State.After(over),
+            LogBody.Retention or LogBody.Raised or LogBody.Unlinked => State.WithStored(entry.Body)!,
+            LogBody.Content or LogBody.Created or LogBody.Deleted or LogBody.Noted or LogBody.Compare or LogBody.Full => State,
+        };
     }
 }
 

@@ -346,7 +346,7 @@ internal sealed class ChangeExecutor(
     }
 
     /// <summary>What became of unanswered changes. One of an earlier view that this host has not executed it never will: it refuses what older views send.</summary>
-    public void OnInquire(HostId from, HostMessage.Inquire inquire)
+    public Handled OnInquire(HostId from, HostMessage.Inquire inquire)
     {
         Dictionary<IncarnationId, HashSet<(SessionId Writer, ulong Number)>> ordered = [];
         var refusals = UnansweredRefusals(from, inquire);
@@ -355,6 +355,7 @@ internal sealed class ChangeExecutor(
             .Where(key => !refusals.Contains(key.Id) && !answered.Contains(key.Id))
             .Select(key => new ChangeFate(key.Id, FateOf(key, ordered)));
         context.Send(from, new HostMessage.Fates(keeper.Number, [.. fates]));
+        return Handled.Yes;
     }
 
     /// <returns>The ids of the changes that had an answer.</returns>

@@ -115,10 +115,10 @@ internal sealed class Changes(
 
     private bool IsOverdue(ChangeRequest change) => change.InWindow is not null && context.IsResendDue(change.Peer!, change.InquireAt);
 
-    public void OnAnswer(HostMessage.ChangeAnswer answer)
+    public Handled OnAnswer(HostMessage.ChangeAnswer answer)
     {
         if (requests.Sent(answer.Id) is not ChangeRequest { Outgoing: { Replica: { } replica } outgoing } change)
-            return;
+            return Handled.Yes;
         if (answer.WasMoved)
         {
             outgoing.ClosedUnder = outgoing.SentUnder;
@@ -134,6 +134,7 @@ internal sealed class Changes(
         }
 
         Pump(replica);
+        return Handled.Yes;
     }
 
     /// <summary>
@@ -147,7 +148,7 @@ internal sealed class Changes(
         return isCurrent && replica.IsSynchronous && answer.Result.Status == AisStatus.Ok ? change.Seen?.Sequence ?? 0 : 0;
     }
 
-    public void OnFates(HostMessage.Fates fates)
+    public Handled OnFates(HostMessage.Fates fates)
     {
         HashSet<Replica> touched = [];
         foreach (var (id, fate) in fates.Changes)
@@ -169,6 +170,7 @@ internal sealed class Changes(
 
         foreach (var replica in touched)
             Pump(replica);
+        return Handled.Yes;
     }
 
     /// <summary>What was on its way is asked for after START: the host that it went to, or this host's log when that one is gone.</summary>

@@ -20,16 +20,17 @@ internal sealed class Controls(
     public void OnControl(HostId from, HostMessage.Control control) => requests.Submit(new ControlRequest(
         context, this, new(0, control.Incarnation, control.Body, Remaining.From(control.Remaining, context.Now)), caller: null) { Peer = from, Id = control.Id });
 
-    public void OnAnswer(HostMessage.ControlAnswer answer)
+    public Handled OnAnswer(HostMessage.ControlAnswer answer)
     {
         if (requests.Sent(answer.Id) is not ControlRequest control)
-            return;
+            return Handled.Yes;
 
         // S16: that host refuses a message that comes too late, but an earlier one may have switched the replicas.
         if (answer.WasMoved || (answer.Status == AisStatus.TryAgain && control.Body is ControlBody.SetActive))
             requests.Hold(control, Pause);
         else
             control.Answer(new(answer.Status, answer.Reason));
+        return Handled.Yes;
     }
 
     public void Go(ControlRequest control)
@@ -108,35 +109,25 @@ internal sealed class Controls(
             return control.Body is ControlBody.Create create && Create(control, create.State);
         if (replica.Orderer is not { IsCurrent: true } orderer)
             return false;
-        switch (control.Body)
+        return control.Body switch
         {
-            case ControlBody.Create:
-                return Attach(control, replica);
-            case ControlBody.Delete:
-                return Delete(control, replica, orderer);
-            case ControlBody.SetRetention set:
-                return set.Duration == replica.State.RetentionDuration
-                    ? Attach(control, replica)
-                    : Order(control, replica, orderer, new LogBody.Retention(set.Duration));
-            case ControlBody.Raise raise:
-                return Raise(control, replica, orderer, raise.Limits);
-            case ControlBody.MarkUnlinked:
-                return replica.State.Unlinked ? Attach(control, replica) : Order(control, replica, orderer, new LogBody.Unlinked());
-            case ControlBody.AddReplica add:
-                return !replica.IsCollocated || replica.State.Replicas.Contains(add.Host)
-                    ? Attach(control, replica)
-                    : Order(control, replica, orderer, new LogBody.ReplicaAdded(add.Host));
-            case ControlBody.SetActive set when set.To == HostId.Remote:
-                return replica.State.IsRemoteActive ? Attach(control, replica) : Order(control, replica, orderer, new LogBody.RemoteActive());
-            case ControlBody.SetActive set:
-                return SetActive(control, replica, orderer, set.To);
-            case ControlBody.SetNote set:
-                return SetNote(control, replica, orderer, set);
-            case ControlBody.Compare compare:
-                return Order(control, replica, orderer, new LogBody.Compare(compare.Asker, compare.Number));
-            default:
-                throw new InvalidOperationException($"No rule executes {control.Body.GetType().Name}.");
-        }
+            ControlBody.Create => Attach(control, replica),
+            ControlBody.Delete => Delete(control, replica, orderer),
+            ControlBody.SetRetention set => set.Duration == replica.State.RetentionDuration
+                ? Attach(control, replica)
+                : Order(control, replica, orderer, new LogBody.Retention(set.Duration)),
+            ControlBody.Raise raise => Raise(control, replica, orderer, raise.Limits),
+            ControlBody.MarkUnlinked =>
+                replica.State.Unlinked ? Attach(control, replica) : Order(control, replica, orderer, new LogBody.Unlinked()),
+            ControlBody.AddReplica add => !replica.IsCollocated || replica.State.Replicas.Contains(add.Host)
+                ? Attach(control, replica)
+                : Order(control, replica, orderer, new LogBody.ReplicaAdded(add.Host)),
+            ControlBody.SetActive set when set.To == HostId.Remote =>
+                replica.State.IsRemoteActive ? Attach(control, replica) : Order(control, replica, orderer, new LogBody.RemoteActive()),
+            ControlBody.SetActive set => SetActive(control, replica, orderer, set.To),
+            ControlBody.SetNote set => SetNote(control, replica, orderer, set),
+            ControlBody.Compare compare => Order(control, replica, orderer, new LogBody.Compare(compare.Asker, compare.Number)),
+        };
     }
 
     /// <summary>Gives an orderer away (drain). False when nobody else is full, or it is closing already.</summary>

@@ -126,14 +126,15 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
     public void OnQuery(HostId from, HostMessage.Query query) => requests.Submit(new QueryRequest(
         context, this, new(0, query.Incarnation, query.Body, Remaining.From(query.Remaining, context.Now)), caller: null) { Peer = from, Id = query.Id });
 
-    public void OnAnswer(HostMessage.QueryAnswer answer)
+    public Handled OnAnswer(HostMessage.QueryAnswer answer)
     {
         if (requests.Sent(answer.Id) is not QueryRequest query)
-            return;
+            return Handled.Yes;
         if (answer.WasMoved)
             requests.Hold(query);
         else
             query.Answer(Counted(answer.Result, query.Room));
+        return Handled.Yes;
     }
 
     /// <summary>How much another host answers is known when it is here; the links bound what is on its way until then.</summary>

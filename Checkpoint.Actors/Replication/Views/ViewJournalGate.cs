@@ -60,12 +60,13 @@ internal sealed class ViewJournalGate(MachineContext context, ViewKeeper keeper)
             _isReadWanted = true;
     }
 
-    public void OnAway()
+    public Handled OnAway()
     {
         (_isBusy, IsAway) = (false, true);
         _failed = _proposed;
         _isReadWanted = true;
         _notBefore = context.Now + context.Options.JournalRetry;
+        return Handled.Yes;
     }
 
     public void Tick()

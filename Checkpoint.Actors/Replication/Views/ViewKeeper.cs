@@ -181,15 +181,16 @@ internal sealed class ViewKeeper(MachineContext context, Heartbeats heartbeats)
     /// A newcomer that was left out before it had adopted any view does not end, and its heartbeats go on saying view 0. So it answers with the row:
     /// it can never adopt the view before that one, and <see cref="MayServe"/> need not wait for it.
     /// </summary>
-    public void OnRowTold(HostId from, HostMessage.Row told)
+    public Handled OnRowTold(HostId from, HostMessage.Row told)
     {
         OnRow(told.Latest);
         if (Latest is not { } row || row.Number != told.Latest.Number || row.Cluster != told.Latest.Cluster)
-            return;
+            return Handled.Yes;
         if (told.View == 0)
             heartbeats.Of(from).RowKnownOutside = row.Number;
         else if (Current is null && row.Previous.Contains(context.Self))
             context.Send(from, new HostMessage.Row(0, row));
+        return Handled.Yes;
     }
 
     /// <summary>This host can follow such a view once all its hosts are dead, and can never be in it.</summary>

@@ -5,12 +5,12 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Actors.Sessions;
 
 /// <summary>What follows from a step of <see cref="SessionState"/>; the actor does it, in order.</summary>
-public abstract record SessionEffect
+public closed record SessionEffect
 {
     /// <param name="Call">Which call the message answers, when it is an answer.</param>
     public sealed record ToClient(SessionProtocol.IMessage Message, CallOrigin Call = default) : SessionEffect;
 
-    public sealed record ToAgent(ReplicaAgentProtocol.ICommand Command) : SessionEffect;
+    public sealed record ToAgent(ReplicaAgentProtocol.AgentCommand Command) : SessionEffect;
 
     public sealed record ToEntity(CheckpointCommand Command) : SessionEffect;
 
@@ -21,7 +21,7 @@ public abstract record SessionEffect
     public sealed record Owns(IncarnationId Incarnation) : SessionEffect;
 
     /// <summary>An administration command: its answer comes back through <see cref="SessionState.Administered"/>.</summary>
-    public sealed record Administer(ulong Number, SessionProtocol.Command Command, long Deadline) : SessionEffect;
+    public sealed record Administer(ulong Number, SessionProtocol.AdministrationCommand Command, long Deadline) : SessionEffect;
 
     /// <summary>From now on the roll call names this open. Comes before the entity is asked.</summary>
     public sealed record Present(CheckpointName Name, SessionRegistryProtocol.OpenPresent Open) : SessionEffect;

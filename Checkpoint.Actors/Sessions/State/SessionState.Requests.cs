@@ -243,7 +243,8 @@ public sealed partial class SessionState
             }),
             SetActiveReplica => Entity(new CheckpointProtocol.SetActive(
                 handle!.Name, number, pending.Deadline, handle.Incarnation, HasRemoteReplicas ? HostId.Remote : host)),
-            _ => new SessionEffect.Administer(number, pending.Command, pending.Deadline),
+            AdministrationCommand order => new SessionEffect.Administer(number, order, pending.Deadline),
+            IterationFinalize => throw new InvalidOperationException("The session itself ends an iteration."),
         };
     }
 
@@ -263,31 +264,14 @@ public sealed partial class SessionState
         _ => new ReplicaAgentProtocol.Track(number, incarnation) { OnlyForWaiters = track.OnlyForWaiters },
     };
 
-    private static SessionEffect.ToAgent Agent(ReplicaAgentProtocol.ICommand command) => new(command);
+    private static SessionEffect.ToAgent Agent(ReplicaAgentProtocol.AgentCommand command) => new(command);
 
     private static SessionEffect.ToEntity Entity(CheckpointCommand command) => new(command);
 
     private OpenHandle? HandleOf(Command command, out SectionIteration? iteration, out bool isMissing)
     {
         iteration = null;
-        ulong? wanted = command switch
-        {
-            Change change => change.Handle,
-            Read read => read.Handle,
-            Scan scan => scan.Handle,
-            ScanLocal scan => scan.Handle,
-            CatchUp catchUp => catchUp.Handle,
-            Close close => close.Handle,
-            SetRetention set => set.Handle,
-            RaiseLimits raise => raise.Handle,
-            SetActiveReplica active => active.Handle,
-            GetStatus status => status.Handle,
-            Synchronize synchronize => synchronize.Handle,
-            IterationInitialize initialize => initialize.Handle,
-            Track track => track.Handle,
-            FindOwner find => find.Handle,
-            _ => null,
-        };
+        var wanted = (command as HandleCommand)?.Handle;
         ulong? wantedIteration = command switch
         {
             IterationNext next => next.Iteration,

@@ -8,6 +8,9 @@ namespace Checkpoint.Client.Connection;
 /// <param name="deadline">Nanoseconds of the connection's clock.</param>
 internal sealed class Call(SessionProtocol.Command command, long deadline) : IValueTaskSource<SessionProtocol.Answer>
 {
+    /// <summary>It stands for the command of an answered call, because it has no data and changes nothing.</summary>
+    private static readonly SessionProtocol.Command Spent = new SessionProtocol.GetNodeStatus();
+
     private ManualResetValueTaskSourceCore<SessionProtocol.Answer> _answered;
     private SessionProtocol.Answer? _answer;
     private TaskCompletionSource<SessionProtocol.Answer>? _blocked;
@@ -39,7 +42,7 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
     public AisStatus Expected { get; init; }
 
     /// <summary>The local handle that the command is about, or 0.</summary>
-    public ulong Handle { get; } = HandleMapping.HandleOf(command);
+    public ulong Handle { get; } = (command as SessionProtocol.HandleCommand)?.Handle ?? 0;
 
     /// <summary>The session that it must be sent in (an iteration dies with its session), or 0 for any.</summary>
     public int Generation { get; init; }
@@ -69,7 +72,7 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
         if (IsAnswered)
             throw new InvalidOperationException($"request {RequestId} has its answer already");
         _answer = answer;
-        Command = SpentCommand.Instance;
+        Command = Spent;
         Unstamped = default;
         if (!IsHeld)
             Release(continuesHere: false);
@@ -95,9 +98,4 @@ internal sealed class Call(SessionProtocol.Command command, long deadline) : IVa
 
     void IValueTaskSource<SessionProtocol.Answer>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _answered.OnCompleted(continuation, state, token, flags);
-
-    private sealed record SpentCommand : SessionProtocol.Command
-    {
-        public static readonly SpentCommand Instance = new();
-    }
 }

@@ -3,7 +3,7 @@ using Checkpoint.Protocol;
 namespace Checkpoint.Client.Connection;
 
 /// <summary>What the connection actor has to do after a step of <see cref="ConnectionState"/>, in order.</summary>
-internal abstract record ConnectionEffect
+internal closed record ConnectionEffect
 {
     /// <summary>To the present session.</summary>
     /// <param name="Message">What it says.</param>

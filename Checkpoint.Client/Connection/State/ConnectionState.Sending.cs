@@ -80,7 +80,7 @@ internal sealed partial class ConnectionState
     {
         var command = call.Command;
         var remote = 0UL;
-        if (call.Handle != 0)
+        if (command is SessionProtocol.HandleCommand { Handle: not 0 } local)
         {
             if (_handles.Find(call.Handle) is not { } handle)
             {
@@ -89,7 +89,7 @@ internal sealed partial class ConnectionState
             }
 
             remote = handle.Remote;
-            command = HandleMapping.With(command, remote);
+            command = local with { Handle = remote };
         }
 
         if (call.Deadline <= now)

@@ -69,7 +69,7 @@ public sealed class ClusterRegisters(Task<IActorRef> agent, TimeSpan kept, TimeP
         return now?.Value.Span.SequenceEqual(value) == true ? now : throw Failure(answer, isUnwritten: false);
     }
 
-    private async Task<(IReply Answer, bool HadTimeout)> AskAsync(Func<ulong, long, ICommand> command)
+    private async Task<(IReply Answer, bool HadTimeout)> AskAsync(Func<ulong, long, AgentCommand> command)
     {
         var to = await agent.ConfigureAwait(false);
         var (deadline, hadTimeout) = (clock.GetTimestamp() + AisTime.FromTimeSpan(RequestTimeout), false);

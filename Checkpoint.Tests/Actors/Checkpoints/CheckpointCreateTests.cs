@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Checkpoint.Actors.Checkpoints;
 using Checkpoint.Actors.Replication;
 using Checkpoint.Protocol;
 using Xunit;
@@ -113,7 +114,7 @@ public sealed class CheckpointCreateTests : EntityActorTests
         StartEntity();
         var one = await OpenedAsync(Some.Create(OnA));
         Registry(A).Has(one.Incarnation, OnA);
-        foreach (var command in new ICommand[]
+        foreach (var command in new CheckpointCommand[]
         {
             Some.Close(one.Incarnation, OnA, number: 2), // By the run that created it: a later one waits for others, and writes nothing.
             new SetRetention(Name, 3, NoDeadline, one.Incarnation, 77),

@@ -74,7 +74,7 @@ public sealed class CheckpointEventCodecTests
         },
     };
 
-    private static IEvent Event(string manifest, RequestOrigin? by) => manifest switch
+    private static Event Event(string manifest, RequestOrigin? by) => manifest switch
     {
         "T" => new TermStarted(Name, 7),
         "C" => new Created(Incarnation(1), Attributes, 5, by),
@@ -160,7 +160,7 @@ public sealed class CheckpointEventCodecTests
     [Fact(DisplayName = "Every event has golden bytes")]
     public void All_golden()
     {
-        var types = typeof(CheckpointEvents).GetNestedTypes().Where(type => type.IsAssignableTo(typeof(IEvent)) && !type.IsInterface);
+        var types = typeof(CheckpointEvents).GetNestedTypes().Where(type => type.IsAssignableTo(typeof(Event)) && !type.IsAbstract);
         Assert.Equal(types.ToHashSet(), "TCROLAUDK".Select(manifest => Event($"{manifest}", null).GetType()).ToHashSet());
     }
 
@@ -185,7 +185,7 @@ public sealed class CheckpointEventCodecTests
     }
 
     /// <summary>An immutable array compares by reference, so its items are compared one by one.</summary>
-    private static void Equal(IEvent expected, IEvent actual)
+    private static void Equal(Event expected, Event actual)
     {
         if (expected is Kept kept && actual is Kept read)
         {

@@ -27,7 +27,7 @@ public sealed class CheckpointHistoryTests
         {
             time += what * Second;
             var opener = Opener(A, session: who);
-            IReadOnlyList<IEvent> events = [];
+            IReadOnlyList<Event> events = [];
             IncarnationId? joins = null;
             var leaves = false;
             switch (step)

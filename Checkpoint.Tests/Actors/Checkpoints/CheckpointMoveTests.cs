@@ -105,7 +105,8 @@ public sealed class CheckpointMoveTests : TestKit
 
     private static void View(IActorRef region, long number, params HostId[] hosts) => region.Tell(new ReplicaAgentProtocol.ViewServing(number, hosts));
 
-    private static Task<IReply> AskAsync(IActorRef region, ICommand? command = null) => region.Ask<IReply>(command ?? Command, Patience);
+    private static Task<IReply> AskAsync(IActorRef region, CheckpointCommand? command = null) =>
+        region.Ask<IReply>(command ?? Command, Patience);
 
     private static async Task RefusedAsync(IActorRef region) => Assert.Equal(AisStatus.TryAgain, Assert.IsType<Refused>(await AskAsync(region)).Status);
 

@@ -40,7 +40,7 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
     }
 
     /// <summary>An entity that is about to end says TRY_AGAIN, as any may; a session asks again.</summary>
-    private static async Task<IReply> AskAsync(IActorRef region, ICommand command)
+    private static async Task<IReply> AskAsync(IActorRef region, CheckpointCommand command)
     {
         var began = TimeProvider.System.GetTimestamp();
         while (true)
@@ -57,8 +57,9 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
     {
         await StartAsync(TimeSpan.FromHours(1));
         var region = await Sys.ActorSelection("/user/checkpoint-admission").ResolveOne(Patience);
-        foreach (var row in (CheckpointEvents.IEvent[])[new CheckpointEvents.TermStarted(Name, 1), new CheckpointEvents.Unlinked(Incarnation(1))])
-            await Sys.ActorOf(Props.Create(() => new Historian())).Ask<CheckpointEvents.IEvent>(row, Patience);
+        CheckpointEvents.Event[] rows = [new CheckpointEvents.TermStarted(Name, 1), new CheckpointEvents.Unlinked(Incarnation(1))];
+        foreach (var row in rows)
+            await Sys.ActorOf(Props.Create(() => new Historian())).Ask<CheckpointEvents.Event>(row, Patience);
         for (ulong i = 1; i <= 2; i++)
             Assert.Equal(AisStatus.TryAgain, (await region.Ask<IReply>(new Unlink(Name, i, NoDeadline), Patience)).Status);
     }
@@ -148,7 +149,7 @@ public sealed class CheckpointRegionTests() : TestKit(Configuration(), $"region-
     /// <summary>Writes rows into the history of <see cref="Name"/>.</summary>
     private sealed class Historian : ReceivePersistentActor
     {
-        public Historian() => Command<CheckpointEvents.IEvent>(row => Persist(row, written => Sender.Tell(written)));
+        public Historian() => Command<CheckpointEvents.Event>(row => Persist(row, written => Sender.Tell(written)));
 
         public override string PersistenceId => CheckpointEntityId.PersistenceIdOf(CheckpointEntityId.Of(Name));
     }

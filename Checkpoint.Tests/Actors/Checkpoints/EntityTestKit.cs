@@ -99,14 +99,14 @@ public abstract class EntityTestKit(Config config) : TestKit(config.WithFallback
     }
 
     /// <summary>The clock stands still meanwhile, so a slow journal uses up no retention and no grace.</summary>
-    private protected Task<IReply> AskAsync(ICommand command) => Entity.Ask<IReply>(command, Patience);
+    private protected Task<IReply> AskAsync(CheckpointCommand command) => Entity.Ask<IReply>(command, Patience);
 
     private protected async Task<Opened> OpenedAsync(Open open) => Assert.IsType<Opened>(await AskAsync(open));
 
-    private protected async Task RefusedAsync(AisStatus status, ICommand command) =>
+    private protected async Task RefusedAsync(AisStatus status, CheckpointCommand command) =>
         Assert.Equal(status, Assert.IsType<Refused>(await AskAsync(command)).Status);
 
-    private protected async Task DoneAsync(ICommand command) => Assert.IsType<Done>(await AskAsync(command));
+    private protected async Task DoneAsync(CheckpointCommand command) => Assert.IsType<Done>(await AskAsync(command));
 
     private protected Task<IReply> DescribeAsync() => AskAsync(new Describe(Some.Name, ++_number, Some.NoDeadline));
 

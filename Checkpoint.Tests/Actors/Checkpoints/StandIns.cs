@@ -12,8 +12,8 @@ namespace Checkpoint.Tests.Actors.Checkpoints;
 /// <summary>A host's agent that keeps no content: incarnations live from Create to Delete, and every command is on record.</summary>
 internal sealed class StandInAgent
 {
-    private readonly ConcurrentQueue<ICommand> _heard = [];
-    private volatile Func<ICommand, AisStatus?> _rule = _ => AisStatus.Ok;
+    private readonly ConcurrentQueue<AgentCommand> _heard = [];
+    private volatile Func<AgentCommand, AisStatus?> _rule = _ => AisStatus.Ok;
 
     public StandInAgent(TestProbe probe)
     {
@@ -21,7 +21,7 @@ internal sealed class StandInAgent
         probe.IgnoreMessages(_ => true);
         probe.SetAutoPilot(new DelegateAutoPilot((sender, message) =>
         {
-            if (message is ICommand command)
+            if (message is AgentCommand command)
                 Hear(command, sender);
             return AutoPilot.KeepRunning;
         }));
@@ -36,7 +36,7 @@ internal sealed class StandInAgent
     public IReadOnlyList<HostId> Hosts { get; set; } = [Some.A, Some.B];
 
     public IReadOnlyList<T> Heard<T>()
-        where T : ICommand => [.. _heard.OfType<T>()];
+        where T : AgentCommand => [.. _heard.OfType<T>()];
 
     /// <summary>The control commands of one kind.</summary>
     public IReadOnlyList<(ulong Number, IncarnationId Incarnation, T Body)> Controls<T>()
@@ -44,11 +44,11 @@ internal sealed class StandInAgent
         [.. Heard<Control>().Where(control => control.Body is T).Select(control => (control.Number, control.Incarnation, (T)control.Body))];
 
     /// <summary>What each command's status is; null stays unanswered.</summary>
-    public void Answer(Func<ICommand, AisStatus?> rule) => _rule = rule;
+    public void Answer(Func<AgentCommand, AisStatus?> rule) => _rule = rule;
 
     public void AnswerOk() => _rule = _ => AisStatus.Ok;
 
-    private void Hear(ICommand command, IActorRef sender)
+    private void Hear(AgentCommand command, IActorRef sender)
     {
         _heard.Enqueue(command);
         if (_rule(command) is not { } status)

@@ -309,5 +309,5 @@ public sealed class CheckpointRulesTests
 
     private static Join Joined(CheckpointDecision decision) => Assert.IsType<Join>(decision);
 
-    private static IReadOnlyList<IEvent> Recorded(CheckpointDecision decision) => Assert.IsType<CheckpointDecision.Record>(decision).Events;
+    private static IReadOnlyList<Event> Recorded(CheckpointDecision decision) => Assert.IsType<CheckpointDecision.Record>(decision).Events;
 }

@@ -52,10 +52,10 @@ public sealed class RowHistoryTests
         Assert.Equal([new Deleted(Id, DeletionReason.Unlinked)], memory.Forget([Id]));
     }
 
-    private static IReadOnlyList<IEvent> Missing(IncarnationState replica, bool isEmpty, params IEvent[] rows)
+    private static IReadOnlyList<Event> Missing(IncarnationState replica, bool isEmpty, params Event[] rows)
     {
         var memory = new RowHistory();
-        Array.ForEach(rows, memory.Add);
+        Array.ForEach(rows, row => memory.Add(row));
         var state = rows.Aggregate(CheckpointState.Absent, (before, row) => before.Apply(row));
         return memory.Missing(state, [new ReplicaAgentProtocol.HeldIncarnation(replica, isEmpty)], new HashSet<IncarnationId>());
     }

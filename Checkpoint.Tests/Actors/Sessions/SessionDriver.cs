@@ -98,10 +98,10 @@ internal sealed class SessionDriver
     }
 
     public T ToAgent<T>()
-        where T : ReplicaAgentProtocol.ICommand => Assert.IsType<T>(Effects.OfType<SessionEffect.ToAgent>().Single().Command);
+        where T : ReplicaAgentProtocol.AgentCommand => Assert.IsType<T>(Effects.OfType<SessionEffect.ToAgent>().Single().Command);
 
     public T ToEntity<T>()
-        where T : CheckpointProtocol.ICommand => Assert.IsType<T>(Effects.OfType<SessionEffect.ToEntity>().Single().Command);
+        where T : CheckpointCommand => Assert.IsType<T>(Effects.OfType<SessionEffect.ToEntity>().Single().Command);
 
     /// <summary>Opens a checkpoint and gives its handle.</summary>
     public Opened Open(CreationAttributes? attributes = null, OpenFlags flags = OpenFlags.Read | OpenFlags.Write, string name = "safCkpt=a")

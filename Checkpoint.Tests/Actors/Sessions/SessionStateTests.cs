@@ -15,7 +15,7 @@ public sealed class SessionStateTests
     public void Attaches_take_turns()
     {
         var driver = new SessionDriver();
-        List<CheckpointProtocol.ICommand> asked = [];
+        List<CheckpointCommand> asked = [];
         for (var number = 0; number < 40; number++)
         {
             driver.Send(new Attach($"safCkpt={number}", SessionDriver.IncarnationOf($"{number}"), OpenFlags.Read));
@@ -173,7 +173,7 @@ public sealed class SessionStateTests
             driver.Open(name: $"safCkpt={i}");
         driver.End();
         var closed = 0;
-        var waiting = new Queue<CheckpointProtocol.ICommand>(driver.Effects.OfType<SessionEffect.ToEntity>().Select(effect => effect.Command));
+        var waiting = new Queue<CheckpointCommand>(driver.Effects.OfType<SessionEffect.ToEntity>().Select(effect => effect.Command));
         Assert.InRange(waiting.Count, 1, 100);
         while (waiting.TryDequeue(out var close))
         {

@@ -47,7 +47,7 @@ internal static class ClusterInsides
             host.Node.Services.Clock.GetTimestamp() + (long)(seconds * AisTime.NanosecondsPerSecond);
 
         /// <summary>Asks the host's agent; the answer must be of this type.</summary>
-        public async Task<T> AskAsync<T>(ReplicaAgentProtocol.ICommand command, double patienceSeconds = 60)
+        public async Task<T> AskAsync<T>(ReplicaAgentProtocol.AgentCommand command, double patienceSeconds = 60)
             where T : ReplicaAgentProtocol.IReply
         {
             var reply = await host.Node.Services.Agent.Ask<ReplicaAgentProtocol.IReply>(command, TimeSpan.FromSeconds(patienceSeconds));

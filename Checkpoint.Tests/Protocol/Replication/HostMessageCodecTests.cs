@@ -35,15 +35,16 @@ public sealed class HostMessageCodecTests
     [Fact(DisplayName = "Every message type, update, op, query, result and control has a sample")]
     public void Nothing_is_missing()
     {
-        Type[] closedSets = [typeof(HostMessage)];
         var sampled = HostMessageSamples.All().Select(sample => sample.Message.GetType()).ToHashSet();
-        foreach (var type in closedSets.SelectMany(set => set.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(set.IsAssignableFrom)))
+        foreach (var type in typeof(HostMessage).GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(IsMessage))
             Assert.Contains(type, sampled);
 
         var text = string.Join('\n', HostMessageSamples.All().Select(sample => sample.Message.ToString() + Deep(sample.Message)));
         foreach (var set in new[] { typeof(LogBody), typeof(ContentOp), typeof(QueryBody), typeof(QueryResult), typeof(ControlBody) })
             foreach (var type in set.GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Where(set.IsAssignableFrom))
                 Assert.Contains(type.FullName!, text);
+
+        static bool IsMessage(Type type) => type.IsSubclassOf(typeof(HostMessage)) && !type.IsAbstract;
     }
 
     [Fact(DisplayName = "A message cut anywhere is refused as such, never by another exception")]

@@ -61,7 +61,9 @@ public sealed class PeerMessageTests
     ];
 
     [Fact(DisplayName = "Every kind of message has a sample")]
-    public void Complete() => Assert.Equal(typeof(PeerMessage).GetNestedTypes().ToHashSet(), [.. Samples.Select(sample => sample.Message.GetType())]);
+    public void Complete() => Assert.Equal(
+        typeof(PeerMessage).GetNestedTypes().Where(type => !type.IsAbstract).ToHashSet(),
+        [.. Samples.Select(sample => sample.Message.GetType())]);
 
     [Fact(DisplayName = "Each message has bytes of its own, and none is read from a part of them")]
     public void Typed() => Assert.All(Samples, sample =>

@@ -118,9 +118,9 @@ public sealed class RedisInternalErrorTests : IDisposable
     [Fact(DisplayName = "An exception for another host's message is logged, and does not reach the host's actor")]
     public async Task Peer_message()
     {
-        Server.Receive(new PeerMessage.Query(Host.Self, "node"));
+        Server.Receive(new PeerMessage.Subscribers(Sender: null!, Host.Self, 1, IsFirst: true, []));
 
-        Assert.StartsWith("ERROR the Redis server has dropped a Query message", await Host.NextWarningAsync());
+        Assert.StartsWith("ERROR the Redis server has dropped a Subscribers message", await Host.NextWarningAsync());
     }
 
     [Fact(DisplayName = "If the delivery of a message throws, the subscribers are closed and can subscribe again")]

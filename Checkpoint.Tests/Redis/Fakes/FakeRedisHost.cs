@@ -97,11 +97,11 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public IReadOnlyList<HostId> Peers() => [.. Others.Keys];
 
-    public void Send(HostId peer, PeerMessage message)
+    public void Send(HostId peer, PeerMessage.ForRedis message)
     {
         var bytes = PeerMessageCodec.Encode(message);
         if (!IsMute && Others.TryGetValue(peer, out var server))
-            server.Host.Post(() => server.Receive((PeerMessage)PeerMessageCodec.Decode(bytes)));
+            server.Host.Post(() => server.Receive((PeerMessage.ForRedis)PeerMessageCodec.Decode(bytes)));
     }
 
     public IReadOnlyList<DnsEndPoint>? Endpoints() => View;

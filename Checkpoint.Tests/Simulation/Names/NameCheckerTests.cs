@@ -59,5 +59,5 @@ public sealed class NameCheckerTests
     private static string? BrokenBy(Action action) => Record.Exception(action)?.Message.Split(" at ")[0];
 
     /// <summary>No term has started, so the rows are of no run.</summary>
-    private void Write(params IEvent[] rows) => _world.Names.Judge.OnRows(Name, null!, rows);
+    private void Write(params Event[] rows) => _world.Names.Judge.OnRows(Name, null!, rows);
 }

@@ -4,7 +4,7 @@ namespace Checkpoint.Protocol;
 /// One change of a checkpoint's content, as a caller asks for it and as the replicas apply it. All buffers are immutable once
 /// handed over. One op is one update: all of it is applied or nothing (ais-ckpt 2.3).
 /// </summary>
-public abstract record ContentOp
+public closed record ContentOp
 {
     /// <summary>Bytes of caller data, for credits and quotas.</summary>
     public abstract long DataBytes { get; }

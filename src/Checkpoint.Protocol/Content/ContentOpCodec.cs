@@ -49,7 +49,6 @@ public static class ContentOpCodec
         ContentOp.IfUnchanged conditional => SizeHint(conditional.Change),
         ContentOp.ExpireSections expire => expire.Ids.Sum(id => 2L + id.Length),
         ContentOp.DeleteEphemeral owned => owned.Ids.Sum(id => 2L + id.Length),
-        _ => 0,
     };
 
     /// <summary>

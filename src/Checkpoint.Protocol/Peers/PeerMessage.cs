@@ -4,7 +4,7 @@ namespace Checkpoint.Protocol;
 /// What the actors of two hosts say to each other over Akka.Remote, outside the replication protocol. Any of them may be lost.
 /// </summary>
 /// <param name="Sender">The run that sends it.</param>
-public abstract record PeerMessage(HostId Sender)
+public closed record PeerMessage(HostId Sender)
 {
     /// <summary>A session registry answers with a <see cref="MissingReport"/>, and the hello actor with its <see cref="HostHello"/>.</summary>
     public sealed record Query(HostId Sender, string NodeName) : PeerMessage(Sender);
@@ -42,19 +42,23 @@ public abstract record PeerMessage(HostId Sender)
     /// <summary>The sender gives way to a second cluster, and the hosts of its view must stop serving too. It repeats this while that lasts.</summary>
     public sealed record Yielding(HostId Sender, string NodeName, string Reason) : PeerMessage(Sender);
 
+    /// <summary>The receiver passes it on to its Redis server.</summary>
+    public closed record ForRedis(HostId Sender) : PeerMessage(Sender);
+
     /// <summary>Asks a host to close a checkpoint that it keeps open for Redis clients, unless one is connected.</summary>
-    public sealed record CloseUnused(HostId Sender, CheckpointName Name) : PeerMessage(Sender);
+    public sealed record CloseUnused(HostId Sender, CheckpointName Name) : ForRedis(Sender);
 
     /// <summary>Counts of the sender's Redis subscribers that have changed. It is repeated until <see cref="SubscribersConfirmed"/> comes.</summary>
     /// <param name="Receiver">A later run at the same address must ignore it.</param>
     /// <param name="Number">It rises with each such message to that receiver.</param>
     /// <param name="IsFirst">The receiver forgets the counts that it has from this sender.</param>
-    public sealed record Subscribers(HostId Sender, HostId Receiver, long Number, bool IsFirst, IReadOnlyList<SubscriberCount> Counts) : PeerMessage(Sender);
+    public sealed record Subscribers(HostId Sender, HostId Receiver, long Number, bool IsFirst, IReadOnlyList<SubscriberCount> Counts)
+        : ForRedis(Sender);
 
-    public sealed record SubscribersConfirmed(HostId Sender, HostId Receiver, long Number) : PeerMessage(Sender);
+    public sealed record SubscribersConfirmed(HostId Sender, HostId Receiver, long Number) : ForRedis(Sender);
 
     /// <summary>A blocked Redis client of the sender has lost so many elements of a key to other clients, and should get the next one.</summary>
-    public sealed record TurnWanted(HostId Sender, CheckpointName Name, SectionId Key, int Losses) : PeerMessage(Sender);
+    public sealed record TurnWanted(HostId Sender, CheckpointName Name, SectionId Key, int Losses) : ForRedis(Sender);
 
     /// <summary>The sender's live page is open. It is answered by <see cref="Summary"/>.</summary>
     public sealed record SummaryQuery(HostId Sender) : PeerMessage(Sender);

@@ -6,8 +6,17 @@ namespace Checkpoint.Protocol;
 /// All byte buffers are immutable once sent. Times are the sender's monotonic nanoseconds unless said otherwise.
 /// </summary>
 /// <param name="View">The number of the view that the sender has adopted; 0 before the first.</param>
-public abstract record HostMessage(long View)
+public closed record HostMessage(long View)
 {
+    /// <summary>It counts only if sender and receiver are in the same view.</summary>
+    public closed record InView(long View) : HostMessage(View);
+
+    /// <summary>The receiver holds it back until its view has started.</summary>
+    public closed record InStartedView(long View) : InView(View);
+
+    /// <summary>It catches a replica up, drops it, or makes it the primary.</summary>
+    public closed record AboutReplica(long View) : InStartedView(View);
+
     // ---- the view ----
 
     /// <summary>To every known host at each heartbeat. Answered by <see cref="BeatAck"/> when the receiver has adopted the same view.</summary>
@@ -44,7 +53,7 @@ public abstract record HostMessage(long View)
 
     /// <param name="SentAt">As in the beat that it answers: the clock of that beat's sender.</param>
     /// <param name="Wall">The wall clock of the host that answers, as it answers: nanoseconds since 1970 UTC.</param>
-    public sealed record BeatAck(long View, long SentAt, long Wall) : HostMessage(View);
+    public sealed record BeatAck(long View, long SentAt, long Wall) : InView(View);
 
     /// <summary>The newest row that the sender knows: told to all when adopted, and to whoever speaks of an older view. A newcomer that it leaves out answers with it, in view 0.</summary>
     public sealed record Row(long View, View Latest) : HostMessage(View);
@@ -52,7 +61,7 @@ public abstract record HostMessage(long View)
     /// <summary>
     /// With each heartbeat: the sender's gossip has found this host unreachable for long, and reaches all others of the view.
     /// </summary>
-    public sealed record GossipVerdict(long View, HostId Unreachable) : HostMessage(View);
+    public sealed record GossipVerdict(long View, HostId Unreachable) : InView(View);
 
     // ---- Slow hosts. ----
 
@@ -60,21 +69,21 @@ public abstract record HostMessage(long View)
     /// <param name="Delays">The sender's delay to each host, in the order of the view.</param>
     /// <param name="Awaited">The hosts for which the sender's commits have waited too long.</param>
     /// <param name="IsStoreBehind">The sender's store fails or hangs.</param>
-    public sealed record Health(long View, IReadOnlyList<long> Delays, IReadOnlyList<HostId> Awaited, bool IsStoreBehind) : HostMessage(View);
+    public sealed record Health(long View, IReadOnlyList<long> Delays, IReadOnlyList<HostId> Awaited, bool IsStoreBehind) : InView(View);
 
     /// <summary>The sender finds that the receiver slows the cluster. It is repeated while that holds.</summary>
     /// <param name="Reason">For the operator.</param>
-    public sealed record SlowVerdict(long View, string Reason) : HostMessage(View);
+    public sealed record SlowVerdict(long View, string Reason) : InView(View);
 
     /// <summary>A limit has refused a write at the sender. It is sent at most once per second for a checkpoint.</summary>
     /// <param name="Needed">The limit that the write would have needed; the others are 0.</param>
-    internal sealed record LimitReached(long View, IncarnationId Incarnation, LimitSet Needed) : HostMessage(View);
+    internal sealed record LimitReached(long View, IncarnationId Incarnation, LimitSet Needed) : InView(View);
 
     /// <summary>It is sent with each <see cref="Health"/> by a host that has a certificate or Redis users.</summary>
     /// <param name="RenewAt">The operator is warned from this wall-clock time on.</param>
     /// <param name="ExpiresAt">The end of the sender's certificates; <see cref="AisTime.End"/> if it has none.</param>
     /// <param name="Users">A digest of its Redis users; 0 if it serves no Redis clients.</param>
-    internal sealed record Credentials(long View, long RenewAt, long ExpiresAt, ulong Users) : HostMessage(View);
+    internal sealed record Credentials(long View, long RenewAt, long ExpiresAt, ulong Users) : InView(View);
 
     /// <summary>Tests a link, and renews no lease. A host in any view answers with <see cref="EchoAnswer"/>.</summary>
     /// <param name="Padding">Unless it is empty, it makes request and answer travel in chunks.</param>
@@ -103,7 +112,7 @@ public abstract record HostMessage(long View)
     // ---- START ----
 
     /// <summary>The first host of the view asks for everybody's logs. Answered by <see cref="Logs"/>; repeated until then.</summary>
-    public sealed record Recover(long View, IdleForm Form = IdleForm.Digest) : HostMessage(View)
+    public sealed record Recover(long View, IdleForm Form = IdleForm.Digest) : InView(View)
     {
         /// <summary>For <see cref="IdleForm.NarrowedDigest"/>: these are to have a summary, and are left out of the digest.</summary>
         public IReadOnlyList<IncarnationId> Named { get; init; } = [];
@@ -113,7 +122,7 @@ public abstract record HostMessage(long View)
     }
 
     /// <param name="Dropped">Incarnations whose deletion became stable here since the START before.</param>
-    public sealed record Logs(long View, IReadOnlyList<LogSummary> Summaries, IReadOnlyList<IncarnationId> Dropped) : HostMessage(View)
+    public sealed record Logs(long View, IReadOnlyList<LogSummary> Summaries, IReadOnlyList<IncarnationId> Dropped) : InView(View)
     {
         /// <summary>As asked for.</summary>
         public IdleForm Form { get; init; }
@@ -135,7 +144,7 @@ public abstract record HostMessage(long View)
     }
 
     /// <summary>The incarnations of the view. What is not listed is dropped. Repeated until the receiver's beat says that it has it.</summary>
-    public sealed record Start(long View, IReadOnlyList<StartItem> Items, IReadOnlyList<IncarnationId> Deleted) : HostMessage(View)
+    public sealed record Start(long View, IReadOnlyList<StartItem> Items, IReadOnlyList<IncarnationId> Deleted) : InView(View)
     {
         /// <summary>
         /// One bit for each host of the view whose digest is equal to the receiver's. The replicas in that digest belong to the view, and are not listed.
@@ -158,40 +167,40 @@ public abstract record HostMessage(long View)
     /// <summary>From the orderer: entries in order, and how far everything is stable. Without entries it only tells the mark. Answered by <see cref="Ack"/>.</summary>
     /// <param name="Tenure">Which period of ordering: the sequence of the START or hand-over that named the orderer.</param>
     public sealed record Append(
-        long View, IncarnationId Incarnation, long Tenure, long Mark, IReadOnlyList<LogEntry> Entries) : HostMessage(View);
+        long View, IncarnationId Incarnation, long Tenure, long Mark, IReadOnlyList<LogEntry> Entries) : InStartedView(View);
 
     /// <param name="LogEnd">The last sequence in the sender's log; everything before is there too.</param>
     /// <param name="Mark">What the sender has applied.</param>
     /// <param name="HasGap">The sender saw entries above <paramref name="LogEnd"/> + 1: what is between should be sent again.</param>
     /// <param name="IsSetAside">The sender has the log, but could not apply an update and has no content any more.</param>
     public sealed record Ack(long View, IncarnationId Incarnation, long Tenure, long LogEnd, long Mark, bool HasGap, bool IsSetAside)
-        : HostMessage(View);
+        : InStartedView(View);
 
     /// <summary>A client of the sender waits for this update, so the primary should tell of its commit without the usual delay.</summary>
-    public sealed record AwaitsCommit(long View, IncarnationId Incarnation, long Sequence) : HostMessage(View);
+    public sealed record AwaitsCommit(long View, IncarnationId Incarnation, long Sequence) : InStartedView(View);
 
     /// <summary>An orderer whose log is shorter than START said asks the holder. Answered by <see cref="Fetched"/>.</summary>
     /// <param name="From">First sequence wanted.</param>
-    public sealed record Fetch(long View, IncarnationId Incarnation, long From) : HostMessage(View);
+    public sealed record Fetch(long View, IncarnationId Incarnation, long From) : AboutReplica(View);
 
-    public sealed record Fetched(long View, IncarnationId Incarnation, IReadOnlyList<LogEntry> Entries) : HostMessage(View);
+    public sealed record Fetched(long View, IncarnationId Incarnation, IReadOnlyList<LogEntry> Entries) : AboutReplica(View);
 
     /// <summary>The hand-over of <paramref name="Sequence"/> is stable. From the old orderer to every host of the view, until each has answered <see cref="HandedOverAck"/>.</summary>
-    public sealed record HandedOver(long View, IncarnationId Incarnation, long Sequence, HostId To, bool MakesActive) : HostMessage(View);
+    public sealed record HandedOver(long View, IncarnationId Incarnation, long Sequence, HostId To, bool MakesActive) : AboutReplica(View);
 
-    public sealed record HandedOverAck(long View, IncarnationId Incarnation, long Sequence) : HostMessage(View);
+    public sealed record HandedOverAck(long View, IncarnationId Incarnation, long Sequence) : AboutReplica(View);
 
     /// <summary>The deletion is stable. From the orderer to every host of the view, until each has answered <see cref="DropAck"/>.</summary>
-    public sealed record Drop(long View, IncarnationId Incarnation) : HostMessage(View);
+    public sealed record Drop(long View, IncarnationId Incarnation) : AboutReplica(View);
 
-    public sealed record DropAck(long View, IncarnationId Incarnation) : HostMessage(View);
+    public sealed record DropAck(long View, IncarnationId Incarnation) : AboutReplica(View);
 
     /// <summary>Updates up to <paramref name="Sequence"/> are committed, and a caller waits until they are on disk. Repeated until answered by <see cref="Saved"/>.</summary>
-    public sealed record Save(long View, IncarnationId Incarnation, long Sequence) : HostMessage(View);
+    public sealed record Save(long View, IncarnationId Incarnation, long Sequence) : InStartedView(View);
 
     /// <summary>The sender's store has the updates up to <paramref name="Sequence"/>.</summary>
     /// <param name="IsDeferred">It will write them later, and nobody is to wait for that: the sender is still catching up.</param>
-    public sealed record Saved(long View, IncarnationId Incarnation, long Sequence, bool IsDeferred) : HostMessage(View);
+    public sealed record Saved(long View, IncarnationId Incarnation, long Sequence, bool IsDeferred) : InStartedView(View);
 
     // ---- filling ----
 
@@ -201,7 +210,7 @@ public abstract record HostMessage(long View)
     /// <param name="IsSetAside">There is no content to be had: no piece follows, and the copy is set aside.</param>
     public sealed record FillStart(
         long View, IncarnationId Incarnation, long Tenure, long Fill, long Sequence, IncarnationState State, IReadOnlyList<HostId> FullHosts,
-        bool IsSetAside) : HostMessage(View)
+        bool IsSetAside) : AboutReplica(View)
     {
         /// <summary>As in <see cref="LogBody.Noted"/>.</summary>
         public long NoteTerm { get; init; }
@@ -212,16 +221,17 @@ public abstract record HostMessage(long View)
     /// <param name="Index">From 0. At most a window of pieces is on its way.</param>
     /// <param name="IsLast">No piece follows.</param>
     /// <param name="Piece">One encoded piece of the table (its codec is the table's).</param>
-    public sealed record FillPiece(long View, IncarnationId Incarnation, long Fill, int Index, bool IsLast, ReadOnlyMemory<byte> Piece) : HostMessage(View);
+    public sealed record FillPiece(long View, IncarnationId Incarnation, long Fill, int Index, bool IsLast, ReadOnlyMemory<byte> Piece)
+        : AboutReplica(View);
 
     /// <param name="Pieces">So many pieces are there, in order: the credit for more.</param>
-    public sealed record FillAck(long View, IncarnationId Incarnation, long Fill, int Pieces, bool IsComplete) : HostMessage(View);
+    public sealed record FillAck(long View, IncarnationId Incarnation, long Fill, int Pieces, bool IsComplete) : AboutReplica(View);
 
     /// <summary>Every host of the view counts as full for these from now on. Sent to all of them until each has answered with <see cref="IdleSnapshotsAck"/>.</summary>
     /// <param name="Number">Chosen by the sender; matches the answer.</param>
-    public sealed record IdleSnapshots(long View, long Number, IReadOnlyList<IdleSnapshot> Snapshots) : HostMessage(View);
+    public sealed record IdleSnapshots(long View, long Number, IReadOnlyList<IdleSnapshot> Snapshots) : AboutReplica(View);
 
-    public sealed record IdleSnapshotsAck(long View, long Number) : HostMessage(View);
+    public sealed record IdleSnapshotsAck(long View, long Number) : AboutReplica(View);
 
     // ---- requests ----
 
@@ -234,7 +244,7 @@ public abstract record HostMessage(long View)
     public sealed record Change(
         long View, IncarnationId Incarnation, long Tenure, ulong Id, SessionId Session, ulong Number, ulong Handle, long Deadline,
         PastExpiration Past, ContentOp Op)
-        : HostMessage(View)
+        : InStartedView(View)
     {
         /// <summary>It is ordered even if the checkpoint has no active replica.</summary>
         public bool NeedsNoActive { get; init; }
@@ -260,21 +270,21 @@ public abstract record HostMessage(long View)
     }
 
     /// <summary>What became of changes that were sent to the receiver, and have no answer? Answered by <see cref="Fates"/>.</summary>
-    public sealed record Inquire(long View, IReadOnlyList<ChangeKey> Changes) : HostMessage(View);
+    public sealed record Inquire(long View, IReadOnlyList<ChangeKey> Changes) : InStartedView(View);
 
-    public sealed record Fates(long View, IReadOnlyList<ChangeFate> Changes) : HostMessage(View);
+    public sealed record Fates(long View, IReadOnlyList<ChangeFate> Changes) : InStartedView(View);
 
     /// <summary>A read that this host cannot answer itself, to the orderer's host. Answered by <see cref="QueryAnswer"/>; may be repeated.</summary>
     /// <param name="Remaining">Nanoseconds until the deadline as it is sent, not negative; <see cref="AisTime.End"/> is without limit.</param>
-    public sealed record Query(long View, IncarnationId Incarnation, ulong Id, long Remaining, QueryBody Body) : HostMessage(View);
+    public sealed record Query(long View, IncarnationId Incarnation, ulong Id, long Remaining, QueryBody Body) : InStartedView(View);
 
-    public sealed record QueryAnswer(long View, ulong Id, bool WasMoved, QueryResult Result) : HostMessage(View);
+    public sealed record QueryAnswer(long View, ulong Id, bool WasMoved, QueryResult Result) : InStartedView(View);
 
     /// <summary>A change of existence, to the orderer's host (a creation: to the creator's). Idempotent; repeated until answered by <see cref="ControlAnswer"/>.</summary>
     /// <param name="Remaining">As in <see cref="Query"/>.</param>
-    public sealed record Control(long View, IncarnationId Incarnation, ulong Id, long Remaining, ControlBody Body) : HostMessage(View);
+    public sealed record Control(long View, IncarnationId Incarnation, ulong Id, long Remaining, ControlBody Body) : InStartedView(View);
 
-    public sealed record ControlAnswer(long View, ulong Id, bool WasMoved, AisStatus Status, string? Reason) : HostMessage(View);
+    public sealed record ControlAnswer(long View, ulong Id, bool WasMoved, AisStatus Status, string? Reason) : InStartedView(View);
 
     // ---- entities ----
 
@@ -409,7 +419,7 @@ public abstract record QueryResult
 }
 
 /// <summary>A change of existence or of an incarnation's control state.</summary>
-public abstract record ControlBody
+public closed record ControlBody
 {
     /// <summary>Update 1: the incarnation is ordered by the named orderer, its creator's host, and full on every host of the view.</summary>
     public sealed record Create(IncarnationState State) : ControlBody;

@@ -167,7 +167,6 @@ public static partial class HostMessageCodec
         OnProbation => Kind.OnProbation,
         LimitReached => Kind.LimitReached,
         Credentials => Kind.Credentials,
-        _ => throw new InvalidOperationException($"no kind for {message.GetType().Name}"),
     };
 
     /// <summary>On the wire for ever: numbers are never used again. 2, 30, 34 and 36 were messages with other times.</summary>

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Checkpoint.Protocol;
 
 /// <summary>What one frame between two hosts carries: a whole message, a parcel of a big one, or the word that parcels arrived.</summary>
-public abstract record LinkPiece
+public closed record LinkPiece
 {
     /// <summary>An encoded <c>HostMessage</c>.</summary>
     public sealed record Whole(ReadOnlyMemory<byte> Message) : LinkPiece;

@@ -21,7 +21,7 @@ public sealed record LogEntry(long Sequence, long View, long Time, LogBody Body)
 }
 
 /// <summary>What an update says. Content goes to the table of sections, everything else to the control state of the incarnation.</summary>
-public abstract record LogBody
+public closed record LogBody
 {
     public virtual long DataBytes => 0;
 

@@ -8,9 +8,9 @@ internal static class MirrorProtocol
     /// <summary>What a mirror's welcome has in place of a host.</summary>
     public static readonly HostId NoHost = new("mirror", 0);
 
-    public abstract record MirrorCommand : Command;
+    public closed record MirrorCommand : AdministrationCommand;
 
-    public abstract record MirrorResult : Report;
+    public closed record MirrorResult : Report;
 
     /// <summary>Asks a host to be the sender. Ok with <see cref="JoinAccepted"/>; EXIST if the mirror has the copy of another cluster.</summary>
     /// <param name="Store">The id of the mirror's store, which tells a returning mirror from a second one.</param>

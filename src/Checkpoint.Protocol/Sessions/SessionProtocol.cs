@@ -149,7 +149,13 @@ public static class SessionProtocol
     }
 
     // ---- commands: their contracts are those of ais-ckpt section 1 ----
-    public abstract record Command;
+    public closed record Command;
+
+    /// <summary>It is about an open checkpoint. The client replaces the application's handle with that of the present session.</summary>
+    public closed record HandleCommand(ulong Handle) : Command;
+
+    /// <summary>It needs no handle, and neither the agent nor an entity answers it for the session.</summary>
+    public closed record AdministrationCommand : Command;
 
     /// <summary>Whether the command could undo a later one if it took effect late.</summary>
     public static bool IsUpdate(Command command) => command is Change or Unlink or SetRetention or SetActiveReplica;
@@ -161,22 +167,22 @@ public static class SessionProtocol
     /// <summary>After a failover: the same incarnation again, under a new handle. Ok with <see cref="Opened"/>, or NOT_EXIST.</summary>
     public sealed record Attach(CheckpointName Name, IncarnationId Incarnation, OpenFlags Flags) : Command;
 
-    public sealed record Close(ulong Handle) : Command;
+    public sealed record Close(ulong Handle) : HandleCommand(Handle);
 
     public sealed record Unlink(CheckpointName Name) : Command;
 
-    public sealed record SetRetention(ulong Handle, long Duration) : Command;
+    public sealed record SetRetention(ulong Handle, long Duration) : HandleCommand(Handle);
 
-    public sealed record SetActiveReplica(ulong Handle) : Command;
+    public sealed record SetActiveReplica(ulong Handle) : HandleCommand(Handle);
 
     /// <summary>Raises each limit to at least this.</summary>
-    internal sealed record RaiseLimits(ulong Handle, LimitSet Limits) : Command;
+    internal sealed record RaiseLimits(ulong Handle, LimitSet Limits) : HandleCommand(Handle);
 
     /// <summary>Ok with <see cref="Status"/>.</summary>
-    public sealed record GetStatus(ulong Handle) : Command;
+    public sealed record GetStatus(ulong Handle) : HandleCommand(Handle);
 
     /// <summary>Every change of content. Ok with <see cref="SectionCreated"/> after a create, else without a body.</summary>
-    public record Change(ulong Handle, ContentOp Op) : Command;
+    public record Change(ulong Handle, ContentOp Op) : HandleCommand(Handle);
 
     /// <summary>
     /// A change that is Ok with <see cref="Committed"/>. With a term it gets ACCESS once that has ended, and BAD_OPERATION if the
@@ -186,7 +192,7 @@ public static class SessionProtocol
     internal sealed record Commit(ulong Handle, ContentOp Op, Term? Term) : Change(Handle, Op);
 
     /// <summary>Ok with <see cref="Data"/>.</summary>
-    public record Read(ulong Handle, IReadOnlyList<ReadElement> Elements) : Command;
+    public record Read(ulong Handle, IReadOnlyList<ReadElement> Elements) : HandleCommand(Handle);
 
     /// <summary>A section from its start, with what is known of it. Ok with <see cref="Data"/>: a <see cref="SectionHead"/> and the content.</summary>
     /// <param name="Size">Bytes at most, or <see cref="ReadElement.Whole"/>.</param>
@@ -202,12 +208,12 @@ public static class SessionProtocol
     /// Lists some sections, beginning with cursor 0. The cursor is valid on every host. Ok with <see cref="Data"/> that is one
     /// <see cref="ScanPage"/>; otherwise as <see cref="Lookup"/>.
     /// </summary>
-    public sealed record Scan(ulong Handle, uint Cursor) : Command;
+    public sealed record Scan(ulong Handle, uint Cursor) : HandleCommand(Handle);
 
-    public sealed record Synchronize(ulong Handle) : Command;
+    public sealed record Synchronize(ulong Handle) : HandleCommand(Handle);
 
     /// <summary>Ok with <see cref="IterationOpened"/>.</summary>
-    public sealed record IterationInitialize(ulong Handle, SectionsChosen Chosen, long Time) : Command;
+    public sealed record IterationInitialize(ulong Handle, SectionsChosen Chosen, long Time) : HandleCommand(Handle);
 
     /// <summary>Ok with <see cref="Sections"/> (at least one), or NO_SECTIONS.</summary>
     /// <param name="Unused">So many at the end of the last answer are to come again, as they are now.</param>
@@ -216,7 +222,7 @@ public static class SessionProtocol
     public sealed record IterationFinalize(ulong Iteration) : Command;
 
     /// <summary>Starts or stops <see cref="Changed"/> for a handle. Ok without a body.</summary>
-    public record Track(ulong Handle, bool On) : Command
+    public record Track(ulong Handle, bool On) : HandleCommand(Handle)
     {
         /// <summary>Also tell what Redis clients publish. It is not encoded, so only a client in the host's process can ask for it.</summary>
         public bool WithMessages { get; init; }
@@ -236,7 +242,7 @@ public static class SessionProtocol
     internal sealed record TrackAndCompare(ulong Handle) : Track(Handle, true);
 
     /// <summary>As <see cref="Scan"/>, of what is committed at the answering host. It needs no active replica, and no linked name.</summary>
-    internal record ScanLocal(ulong Handle, uint Cursor) : Command;
+    internal record ScanLocal(ulong Handle, uint Cursor) : HandleCommand(Handle);
 
     /// <summary>As <see cref="ScanLocal"/>, but the answer is a <see cref="LoadedPage"/>, which saves a follower most lookups.</summary>
     /// <param name="After">The page has the data of the small sections that have changed after this position.</param>
@@ -248,19 +254,19 @@ public static class SessionProtocol
     /// <summary>
     /// Waits until the answering host has applied its whole log. Ok with <see cref="CatchUpTo"/>; TRY_AGAIN unless the handle is tracked.
     /// </summary>
-    internal sealed record CatchUp(ulong Handle) : Command;
+    internal sealed record CatchUp(ulong Handle) : HandleCommand(Handle);
 
     /// <summary>A C program misses callbacks and cannot learn of it, so the host tells the operator. Ok without a body.</summary>
     internal sealed record ReportMissedChanges(CheckpointName Name, MissedChangesCause Cause) : Command;
 
     /// <summary>Ok with <see cref="SectionOwned"/>; NOT_EXIST; BAD_OPERATION for an ordinary section.</summary>
-    public sealed record FindOwner(ulong Handle, SectionId Section) : Command;
+    public sealed record FindOwner(ulong Handle, SectionId Section) : HandleCommand(Handle);
 
     /// <summary>
     /// Reads a section from the answering host's DistributedData map, which needs no lease. Ok with <see cref="StaleSection"/>. NOT_EXIST
     /// has the index 0 if only the section is absent.
     /// </summary>
-    public sealed record ReadStale(CheckpointName Name, SectionId Section) : Command;
+    public sealed record ReadStale(CheckpointName Name, SectionId Section) : AdministrationCommand;
 
     /// <summary>A state that the section had after a committed update.</summary>
     public sealed record StaleSection(IncarnationId Incarnation, SectionHead Head, ReadOnlyMemory<byte> Bytes) : Report;
@@ -268,53 +274,53 @@ public static class SessionProtocol
     // ---- administration: the CLI ----
 
     /// <summary>Ok with <see cref="NodeStatus"/>.</summary>
-    public sealed record GetNodeStatus : Command;
+    public sealed record GetNodeStatus : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeLimits"/>: what this host was told it may have, and what it has taken.</summary>
-    public sealed record GetNodeLimits : Command;
+    public sealed record GetNodeLimits : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeClocks"/>.</summary>
-    public sealed record GetNodeClocks : Command;
+    public sealed record GetNodeClocks : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeLinks"/>. Hosts from before it end the session, so it is asked last.</summary>
-    public sealed record GetNodeLinks : Command;
+    public sealed record GetNodeLinks : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeMissing"/>. Likewise.</summary>
-    public sealed record GetNodeMissing : Command;
+    public sealed record GetNodeMissing : AdministrationCommand;
 
     /// <summary>Ok with <see cref="Takeovers"/>. Likewise.</summary>
-    public sealed record GetTakeovers : Command;
+    public sealed record GetTakeovers : AdministrationCommand;
 
     /// <summary>Ok with <see cref="Activity"/>. Likewise.</summary>
-    public sealed record GetActivity : Command;
+    public sealed record GetActivity : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeLoss"/>. Likewise.</summary>
-    public sealed record GetNodeLoss : Command;
+    public sealed record GetNodeLoss : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeStore"/>. Likewise.</summary>
     /// <param name="Name">The checkpoint whose level is wanted; null: none.</param>
-    public sealed record GetNodeStore(CheckpointName? Name = null) : Command;
+    public sealed record GetNodeStore(CheckpointName? Name = null) : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeAlarms"/>. Likewise.</summary>
-    public sealed record GetNodeAlarms : Command;
+    public sealed record GetNodeAlarms : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeHosts"/>. Likewise.</summary>
-    public sealed record GetNodeHosts : Command;
+    public sealed record GetNodeHosts : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeRelays"/>. Likewise.</summary>
-    public sealed record GetNodeRelays : Command;
+    public sealed record GetNodeRelays : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeRedis"/>. Likewise.</summary>
-    public sealed record GetNodeRedis : Command;
+    public sealed record GetNodeRedis : AdministrationCommand;
 
     /// <summary>Ok with <see cref="RedisRefusals"/>. Likewise.</summary>
-    public sealed record GetRedisRefusals : Command;
+    public sealed record GetRedisRefusals : AdministrationCommand;
 
     /// <summary>Ok with <see cref="NodeDelays"/>.</summary>
-    public sealed record GetNodeDelays : Command;
+    public sealed record GetNodeDelays : AdministrationCommand;
 
     /// <summary>Sends <see cref="PeerMessage.CloseUnused"/> to all hosts, and does not wait for them.</summary>
-    public sealed record CloseUnused(CheckpointName Name) : Command
+    public sealed record CloseUnused(CheckpointName Name) : AdministrationCommand
     {
         /// <summary>
         /// The last close starts a checkpoint's retention. With a shorter one, it could be deleted before anything is saved.
@@ -327,7 +333,7 @@ public static class SessionProtocol
     /// BAD_OPERATION: this host has no sound replica. NO_MEMORY: it has given the snapshot up.
     /// </summary>
     /// <param name="Synchronizes">First waits for the writes that the active replica has acknowledged.</param>
-    public sealed record ReadSnapshot(IncarnationId Incarnation, int Chunk, bool Synchronizes) : Command;
+    public sealed record ReadSnapshot(IncarnationId Incarnation, int Chunk, bool Synchronizes) : AdministrationCommand;
 
     /// <summary>The next bytes of a sequence of <see cref="StoreDumpRecord"/>s. A record may span chunks.</summary>
     public sealed record SnapshotChunk(ReadOnlyMemory<byte> Bytes, bool IsLast) : Report;
@@ -337,48 +343,48 @@ public static class SessionProtocol
     /// BAD_OPERATION if a host does not speak it, or is missing: then nothing is done.
     /// </summary>
     /// <param name="IsForced">Even if a host is missing.</param>
-    public sealed record Upgrade(bool IsForced) : Command;
+    public sealed record Upgrade(bool IsForced) : AdministrationCommand;
 
     /// <summary>Ok with <see cref="Members"/>: the first view after that one. If none comes within <see cref="WaitMax"/>, the newest.</summary>
     /// <param name="After">0: the newest, at once.</param>
-    public sealed record GetMembers(long After) : Command
+    public sealed record GetMembers(long After) : AdministrationCommand
     {
         public static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
     }
 
     /// <summary>Ok with <see cref="ReplicasCompared"/>, or NOT_EXIST. Likewise.</summary>
-    public sealed record CompareReplicas(IncarnationId Incarnation) : Command;
+    public sealed record CompareReplicas(IncarnationId Incarnation) : AdministrationCommand;
 
     /// <summary>Ok with <see cref="CheckpointList"/>: every checkpoint this host knows, by name.</summary>
-    public sealed record ListCheckpoints : Command;
+    public sealed record ListCheckpoints : AdministrationCommand;
 
     /// <summary>Ok with an empty <see cref="CheckpointList"/>. The command line of 0.10 asks it, and ignores the answer.</summary>
-    public sealed record ListVersion3Checkpoints : Command;
+    public sealed record ListVersion3Checkpoints : AdministrationCommand;
 
     /// <summary>Ok with <see cref="CheckpointDetail"/>, or NOT_EXIST.</summary>
-    public sealed record ShowCheckpoint(CheckpointName Name) : Command;
+    public sealed record ShowCheckpoint(CheckpointName Name) : AdministrationCommand;
 
     /// <summary>
     /// Orderers move away and the named node leaves. Ok when it has left; NOT_EXIST when no node has that name; BAD_OPERATION when it has the last replica of a
     /// checkpoint: then nothing is done.
     /// </summary>
     /// <param name="IsForced">It leaves even with the last replica.</param>
-    public sealed record Drain(string NodeName, bool IsForced = false) : Command;
+    public sealed record Drain(string NodeName, bool IsForced = false) : AdministrationCommand;
 
     /// <summary>
     /// An operator knows that these hosts are dead, which nobody else can tell from hosts that cannot be reached. The present view counts them as dead from now on.
     /// BAD_OPERATION when one of them is heard, NOT_EXIST when one is in no view that matters: then nothing is done.
     /// </summary>
-    public sealed record DeclareDead(IReadOnlyList<HostId> Hosts) : Command;
+    public sealed record DeclareDead(IReadOnlyList<HostId> Hosts) : AdministrationCommand;
 
     /// <summary>Fault injection; BAD_OPERATION unless <c>checkpoint.faults.enabled</c>.</summary>
-    public sealed record InjectFault(string Fault, string Argument) : Command;
+    public sealed record InjectFault(string Fault, string Argument) : AdministrationCommand;
 
     // ---- results ----
-    public abstract record Result;
+    public closed record Result;
 
     /// <summary>What the command line asks for.</summary>
-    public abstract record Report : Result;
+    public closed record Report : Result;
 
     public sealed record Opened(ulong Handle, IncarnationId Incarnation, CreationAttributes Attributes) : Result;
 

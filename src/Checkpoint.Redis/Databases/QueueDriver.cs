@@ -144,29 +144,32 @@ internal sealed class QueueDriver(
         Step(QueueInput.Proceed.Instance);
     }
 
-    private void CarryOut(QueueEffect effect)
+    private Handled CarryOut(QueueEffect effect) => effect switch
     {
-        switch (effect)
-        {
-            case QueueEffect.Finish finish:
-                foreach (var work in finish.Works)
-                    Finish(work);
-                break;
-            case QueueEffect.Request request:
-                Start(request);
-                break;
-            case QueueEffect.AskTurn ask:
-                AskTurn(ask);
-                break;
-            case QueueEffect.Count count:
-                counters.Add(count.What, count.Amount);
-                break;
-            case QueueEffect.Report report:
-                jobs.Report(report.Bug);
-                break;
-            default:
-                throw new InvalidOperationException($"Nothing carries out {effect.GetType().Name}.");
-        }
+        QueueEffect.Finish finish => DoFinish(finish),
+        QueueEffect.Request request => Start(request),
+        QueueEffect.AskTurn ask => AskTurn(ask),
+        QueueEffect.Count count => DoCount(count),
+        QueueEffect.Report report => DoReport(report),
+    };
+
+    private Handled DoFinish(QueueEffect.Finish finish)
+    {
+        foreach (var work in finish.Works)
+            Finish(work);
+        return Handled.Yes;
+    }
+
+    private Handled DoCount(QueueEffect.Count count)
+    {
+        counters.Add(count.What, count.Amount);
+        return Handled.Yes;
+    }
+
+    private Handled DoReport(QueueEffect.Report report)
+    {
+        jobs.Report(report.Bug);
+        return Handled.Yes;
     }
 
     private void Finish(Work work)
@@ -176,12 +179,13 @@ internal sealed class QueueDriver(
         work.Completion!.SetResult(reply);
     }
 
-    private void Start(QueueEffect.Request request)
+    private Handled Start(QueueEffect.Request request)
     {
         var asker = _queue;
         jobs.Start(request, response => OnLoop(() => OnResponse(asker, response)));
         if (request is QueueEffect.Commit or QueueEffect.MakeRoom)
             _writing.Add(request.Batch);
+        return Handled.Yes;
     }
 
     private void OnResponse(CommitQueue asker, QueueInput.Response response)
@@ -194,9 +198,10 @@ internal sealed class QueueDriver(
             PostProceed();
     }
 
-    private void AskTurn(QueueEffect.AskTurn ask)
+    private Handled AskTurn(QueueEffect.AskTurn ask)
     {
         foreach (var peer in host.Peers())
             host.Send(peer, new PeerMessage.TurnWanted(host.Self, grant.Checkpoint, ask.Key, ask.Losses));
+        return Handled.Yes;
     }
 }

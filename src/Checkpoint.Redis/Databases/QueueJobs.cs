@@ -6,14 +6,29 @@ internal sealed class QueueJobs(
     Database database, CheckpointName name, IRedisHost host, TimeSpan timeout, SemaphoreSlim scripts, MemoryGuard memory)
 {
     /// <param name="respond">Called once, on any thread.</param>
-    public void Start(QueueEffect.Request request, Action<QueueInput.Response> respond)
+    public Handled Start(QueueEffect.Request request, Action<QueueInput.Response> respond) => request switch
     {
-        if (request is not QueueEffect.Commit commit)
-            _ = Task.Run(async () => respond(await PrepareAsync(request)));
-        else if (commit.Batch.Keys.FitsLoop)
-            Commit(commit, respond);
-        else
-            _ = Task.Run(() => Commit(commit, respond));
+        QueueEffect.Preparation preparation => StartPreparation(respond, preparation),
+        QueueEffect.Commit { Batch.Keys.FitsLoop: true } small => CommitHere(respond, small),
+        QueueEffect.Commit large => CommitOnPool(respond, large),
+    };
+
+    private Handled StartPreparation(Action<QueueInput.Response> respond, QueueEffect.Preparation preparation)
+    {
+        _ = Task.Run(async () => respond(await PrepareAsync(preparation)));
+        return Handled.Yes;
+    }
+
+    private Handled CommitHere(Action<QueueInput.Response> respond, QueueEffect.Commit small)
+    {
+        Commit(small, respond);
+        return Handled.Yes;
+    }
+
+    private Handled CommitOnPool(Action<QueueInput.Response> respond, QueueEffect.Commit large)
+    {
+        _ = Task.Run(() => Commit(large, respond));
+        return Handled.Yes;
     }
 
     public void Report(Exception bug) => host.ReportBug($"a Redis command on {name} failed", bug);
@@ -33,8 +48,7 @@ internal sealed class QueueJobs(
         }
     }
 
-    /// <summary>It commits none of the batch's commands.</summary>
-    private async Task<QueueInput.Response> PrepareAsync(QueueEffect.Request request)
+    private async Task<QueueInput.Response> PrepareAsync(QueueEffect.Preparation request)
     {
         var batch = request.Batch;
         try
@@ -46,7 +60,6 @@ internal sealed class QueueJobs(
                 QueueEffect.LookUp => await LookUpAsync(batch),
                 QueueEffect.MakeRoom => await MakeRoomAsync(batch),
                 QueueEffect.Wait wait => await WaitAsync(batch, wait.For),
-                _ => throw new InvalidOperationException($"Nothing carries out {request.GetType().Name}."),
             };
         }
         catch (HostException refused)

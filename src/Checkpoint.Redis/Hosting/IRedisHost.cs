@@ -33,7 +33,7 @@ public interface IRedisHost
     IReadOnlyList<HostId> Peers();
 
     /// <summary>Takes a message to the Redis server of a peer, without waiting. It may get lost.</summary>
-    void Send(HostId peer, PeerMessage message);
+    void Send(HostId peer, PeerMessage.ForRedis message);
 
     /// <summary>The Redis endpoints of the view's hosts, the oldest host first. Null while this host does not serve.</summary>
     IReadOnlyList<DnsEndPoint>? Endpoints();

@@ -130,57 +130,58 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         _effects = effects;
         if (input is QueueInput.Response response)
             _readsAtHost.Remove(response.Batch);
-        switch (input)
-        {
-            case QueueInput.Response { Batch.IsDropped: true }:
-                break;
-            case QueueInput.Proceed:
-                Proceed();
-                break;
-            case QueueInput.Opened { Error: { } error } opened:
-                Fail(opened.Batch, error);
-                break;
-            case QueueInput.Opened opened:
-                Run(opened.Batch);
-                break;
-            case QueueInput.Ran ran:
-                OnRan(ran.Batch);
-                break;
-            case QueueInput.LookedUp found:
-                found.Batch.OnFetched(found.Fetched, found.AskedAt);
-                Run(found.Batch);
-                break;
-            case QueueInput.RoomMade made:
-                Commit(made.Batch);
-                break;
-            case QueueInput.Failed failed:
-                OnFailed(failed.Batch, failed.Failure);
-                break;
-            case QueueInput.Answered answered:
-                OnAnswered(answered.Batch, answered.Answer);
-                break;
-            case QueueInput.Resumed resumed:
-                PutBack(resumed.Batch);
-                break;
-            case QueueInput.Changed changed:
-                OnChanged(changed.Changes);
-                break;
-            case QueueInput.Gap:
-                Waiters.OnGap(now.Monotonic);
-                break;
-            case QueueInput.Sweep:
-                DropAbandoned();
-                DropAbandonedReads();
-                break;
-            case QueueInput.Closed closed:
-                Waiters.OnClosed(closed.Work, now.Monotonic);
-                break;
-            case QueueInput.TurnAsked asked:
-                Waiters.OnTurnAsked(asked.Key, asked.Losses);
-                break;
-            default:
-                throw new InvalidOperationException($"No rule takes {input.GetType().Name}.");
-        }
+        Take(input, now);
+    }
+
+    private Handled Take(QueueInput input, QueueTime now) => input switch
+    {
+        QueueInput.Response { Batch.IsDropped: true } => Handled.Yes,
+        QueueInput.Proceed => TakeProceed(),
+        QueueInput.Opened { Error: { } error } opened => Fail(opened.Batch, error),
+        QueueInput.Opened opened => TakeOpened(opened),
+        QueueInput.Ran ran => OnRan(ran.Batch),
+        QueueInput.LookedUp found => TakeLookedUp(found),
+        QueueInput.RoomMade made => Commit(made.Batch),
+        QueueInput.Failed failed => OnFailed(failed.Batch, failed.Failure),
+        QueueInput.Answered answered => OnAnswered(answered.Batch, answered.Answer),
+        QueueInput.Resumed resumed => PutBack(resumed.Batch),
+        QueueInput.Changed changed => OnChanged(changed.Changes),
+        QueueInput.Gap => Waiters.OnGap(now.Monotonic),
+        QueueInput.Sweep => TakeSweep(),
+        QueueInput.Closed closed => Waiters.OnClosed(closed.Work, now.Monotonic),
+        QueueInput.TurnAsked asked => TakeTurnAsked(asked),
+    };
+
+    private Handled TakeProceed()
+    {
+        Proceed();
+        return Handled.Yes;
+    }
+
+    private Handled TakeOpened(QueueInput.Opened opened)
+    {
+        Run(opened.Batch);
+        return Handled.Yes;
+    }
+
+    private Handled TakeLookedUp(QueueInput.LookedUp found)
+    {
+        found.Batch.OnFetched(found.Fetched, found.AskedAt);
+        Run(found.Batch);
+        return Handled.Yes;
+    }
+
+    private Handled TakeSweep()
+    {
+        DropAbandoned();
+        DropAbandonedReads();
+        return Handled.Yes;
+    }
+
+    private Handled TakeTurnAsked(QueueInput.TurnAsked asked)
+    {
+        Waiters.OnTurnAsked(asked.Key, asked.Losses);
+        return Handled.Yes;
     }
 
     /// <summary>Checks the invariants between two steps. It visits every command, so only tests call it.</summary>
@@ -201,7 +202,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         Waiters.Verify();
     }
 
-    private void OnChanged(IReadOnlyList<SectionChange> changes)
+    private Handled OnChanged(IReadOnlyList<SectionChange> changes)
     {
         foreach (var change in changes)
         {
@@ -210,6 +211,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             else
                 Waiters.OnChanged(change.Id, _now.Monotonic);
         }
+
+        return Handled.Yes;
     }
 
     /// <summary>No command runs behind a stuck commit, so the connections of clients that have given up would pile up.</summary>
@@ -352,7 +355,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         Fail(batch, error);
     }
 
-    private void OnRan(Batch batch)
+    private Handled OnRan(Batch batch)
     {
         foreach (var bug in batch.Bugs ?? [])
             _effects.Add(new QueueEffect.Report(bug));
@@ -374,6 +377,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             PutBehindCompaction(batch);
         else
             _effects.Add(new QueueEffect.MakeRoom(batch));
+        return Handled.Yes;
     }
 
     private void OnEnded(Batch batch, Exception failure)
@@ -432,7 +436,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         PutBack(batch);
     }
 
-    private void Commit(Batch batch)
+    private Handled Commit(Batch batch)
     {
         var first = batch.Works[0];
         var transaction = batch.Transaction!;
@@ -456,6 +460,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         if (asksPriority)
             _awaited = batch;
         AskHost(new QueueEffect.Commit(batch, transaction with { AsksPriority = asksPriority }));
+        return Handled.Yes;
     }
 
     /// <summary>Behind a slow link or on a busy machine, the usual priority would always end before the retry arrives.</summary>
@@ -467,7 +472,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
         return lastAttempt > AisTime.FromTimeSpan(SlowRun) ? Math.Min(AttemptTimeFactor * lastAttempt, timeLeft) : 0;
     }
 
-    private void OnAnswered(Batch batch, SessionProtocol.Answer answer)
+    private Handled OnAnswered(Batch batch, SessionProtocol.Answer answer)
     {
         _inFlight.Remove(batch);
         if (_awaited == batch)
@@ -478,6 +483,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             OnConflict(batch);
         else
             OnFailed(batch, HostException.Of(answer, isChange: !batch.Transaction!.IsEmpty));
+        return Handled.Yes;
     }
 
     private void OnConflict(Batch batch)
@@ -493,7 +499,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             PutBack(batch);
     }
 
-    private void OnFailed(Batch batch, HostException failure)
+    private Handled OnFailed(Batch batch, HostException failure)
     {
         if (failure.IsUnknown)
         {
@@ -518,6 +524,8 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
             _batchMax = batch.Works.Count / 2;
             PutBack(batch);
         }
+
+        return Handled.Yes;
     }
 
     /// <summary>A rebuild writes the whole collection, so full hosts would refuse the very pops that make room.</summary>
@@ -549,23 +557,24 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
     }
 
     /// <summary>Nothing of it was applied. Its commands run again before all others, unless their clients have given up by then.</summary>
-    private void PutBack(Batch batch)
+    private Handled PutBack(Batch batch)
     {
         EndPreparing(batch);
         if (batch.IsQueued)
             _waiting.Resume(batch.Works);
         else
             _reads.Enqueue(batch.Works[0]);
+        return Handled.Yes;
     }
 
-    private void Fail(Batch batch, Reply.Error error, bool isUnknown = false)
+    private Handled Fail(Batch batch, Reply.Error error, bool isUnknown = false)
     {
         Remove(batch);
         if (IsCompaction(batch))
         {
             batch.Works[0].Fail(error);
             Compactions.OnStepEnded(mayRepeat: isUnknown, _now.Monotonic);
-            return;
+            return Handled.Yes;
         }
 
         List<Work> failed = [];
@@ -581,6 +590,7 @@ internal sealed class CommitQueue(IQueueHost host, TimeSpan timeout)
 
         failed.ForEach(work => work.Fail(error));
         Answer(failed);
+        return Handled.Yes;
     }
 
     private void Finish(Batch batch)

@@ -8,7 +8,7 @@ internal readonly record struct QueueTime(long Monotonic, long Wall)
 }
 
 /// <summary>What happens to a <see cref="CommitQueue"/>, besides the arrival of a command.</summary>
-internal abstract record QueueInput
+internal closed record QueueInput
 {
     /// <summary>The commands that were at hand have been added, or <see cref="CommitQueue.DueAt"/> has come.</summary>
     public sealed record Proceed : QueueInput
@@ -17,7 +17,7 @@ internal abstract record QueueInput
     }
 
     /// <summary>It ends a <see cref="QueueEffect.Request"/>.</summary>
-    public abstract record Response(Batch Batch) : QueueInput;
+    public closed record Response(Batch Batch) : QueueInput;
 
     /// <param name="Error">Null if the checkpoint is open now.</param>
     public sealed record Opened(Batch Batch, Reply.Error? Error) : Response(Batch);
@@ -54,31 +54,34 @@ internal abstract record QueueInput
 }
 
 /// <summary>What a <see cref="CommitQueue"/> wants done.</summary>
-internal abstract record QueueEffect
+internal closed record QueueEffect
 {
     /// <summary>These commands have their final replies.</summary>
     public sealed record Finish(List<Work> Works) : QueueEffect;
 
     /// <summary>It gets exactly one <see cref="QueueInput.Response"/>. A batch has one request at a time.</summary>
-    public abstract record Request(Batch Batch) : QueueEffect;
+    public closed record Request(Batch Batch) : QueueEffect;
+
+    /// <summary>It commits none of the batch's commands.</summary>
+    public closed record Preparation(Batch Batch) : Request(Batch);
 
     /// <summary>Answered by <see cref="QueueInput.Opened"/>.</summary>
-    public sealed record Open(Batch Batch) : Request(Batch);
+    public sealed record Open(Batch Batch) : Preparation(Batch);
 
     /// <summary>Call <see cref="Batch.Run"/> on the thread pool. Answered by <see cref="QueueInput.Ran"/>.</summary>
-    public sealed record Run(Batch Batch) : Request(Batch);
+    public sealed record Run(Batch Batch) : Preparation(Batch);
 
     /// <summary>Fetch <see cref="Batch.Lookup"/>. Answered by <see cref="QueueInput.LookedUp"/> or <see cref="QueueInput.Failed"/>.</summary>
-    public sealed record LookUp(Batch Batch) : Request(Batch);
+    public sealed record LookUp(Batch Batch) : Preparation(Batch);
 
     /// <summary>The batch may exceed the memory limit. Answered by <see cref="QueueInput.RoomMade"/> or <see cref="QueueInput.Failed"/>.</summary>
-    public sealed record MakeRoom(Batch Batch) : Request(Batch);
+    public sealed record MakeRoom(Batch Batch) : Preparation(Batch);
 
     /// <summary>Send it once. Answered by <see cref="QueueInput.Answered"/>.</summary>
     public sealed record Commit(Batch Batch, ContentOp.Transaction Transaction) : Request(Batch);
 
     /// <summary>The batch's only command needs a listing, or room for its reply. Answered by <see cref="QueueInput.Resumed"/>.</summary>
-    public sealed record Wait(Batch Batch, WaitException For) : Request(Batch);
+    public sealed record Wait(Batch Batch, WaitException For) : Preparation(Batch);
 
     /// <summary>Tell the other hosts that a waiter has lost so many elements of a key. It may get lost.</summary>
     public sealed record AskTurn(SectionId Key, int Losses) : QueueEffect;

@@ -77,19 +77,21 @@ internal sealed class Waiters(WorkQueue queue, Action<QueueEffect> emit)
     }
 
     /// <summary>Any key may have been written.</summary>
-    public void OnGap(long now)
+    public Handled OnGap(long now)
     {
         foreach (var waiters in _byKey.Values.SelectMany(byKind => byKind.Values))
             Wake(waiters, now);
+        return Handled.Yes;
     }
 
     public void OnTurnAsked(SectionId key, int losses) => _turns.OnAsked(key, losses);
 
     /// <summary>A pop in flight cannot be withdrawn, so a waiter that is looking ends only after that.</summary>
-    public void OnClosed(Work work, long now)
+    public Handled OnClosed(Work work, long now)
     {
         if (_all.GetValueOrDefault(work) is { State: not WaiterState.Looking } waiter)
             End(waiter, now);
+        return Handled.Yes;
     }
 
     /// <summary>It serves only as many alarms as a batch has commands, so that the step stays short.</summary>

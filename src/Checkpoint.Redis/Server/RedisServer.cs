@@ -156,7 +156,7 @@ public sealed class RedisServer : IDisposable
     }
 
     /// <summary>It throws nothing, because the host cannot go on without the actor that calls it.</summary>
-    public void Receive(PeerMessage message)
+    public void Receive(PeerMessage.ForRedis message)
     {
         try
         {
@@ -210,25 +210,36 @@ public sealed class RedisServer : IDisposable
         Host.Warn($"a Redis connection {whose} was closed: {why}");
     }
 
-    private void Dispatch(PeerMessage message)
+    private Handled Dispatch(PeerMessage.ForRedis message) => message switch
     {
-        switch (message)
-        {
-            case PeerMessage.CloseUnused close:
-                CloseUnused(close.Name);
-                break;
-            case PeerMessage.Subscribers counts:
-                Subscribers.Receive(counts);
-                break;
-            case PeerMessage.SubscribersConfirmed confirmed:
-                Subscribers.Receive(confirmed);
-                break;
-            case PeerMessage.TurnWanted turn:
-                DatabasesNamed(turn.Name).ForEach(database => database.OnTurnAsked(turn.Key, turn.Losses));
-                break;
-            default:
-                throw new ArgumentException($"{message.GetType().Name} is not meant for a Redis server.", nameof(message));
-        }
+        PeerMessage.CloseUnused close => TakeCloseUnused(close),
+        PeerMessage.Subscribers counts => TakeSubscribers(counts),
+        PeerMessage.SubscribersConfirmed confirmed => TakeSubscribersConfirmed(confirmed),
+        PeerMessage.TurnWanted turn => TakeTurnWanted(turn),
+    };
+
+    private Handled TakeCloseUnused(PeerMessage.CloseUnused close)
+    {
+        CloseUnused(close.Name);
+        return Handled.Yes;
+    }
+
+    private Handled TakeSubscribers(PeerMessage.Subscribers counts)
+    {
+        Subscribers.Receive(counts);
+        return Handled.Yes;
+    }
+
+    private Handled TakeSubscribersConfirmed(PeerMessage.SubscribersConfirmed confirmed)
+    {
+        Subscribers.Receive(confirmed);
+        return Handled.Yes;
+    }
+
+    private Handled TakeTurnWanted(PeerMessage.TurnWanted turn)
+    {
+        DatabasesNamed(turn.Name).ForEach(database => database.OnTurnAsked(turn.Key, turn.Losses));
+        return Handled.Yes;
     }
 
     /// <summary>Closes a checkpoint unless a client has selected it. The next command would open it again.</summary>

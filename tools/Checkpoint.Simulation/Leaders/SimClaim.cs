@@ -75,7 +75,7 @@ internal sealed class SimClaim(SimWorld world, SimHost host, IncarnationId claim
             world.At(20 * Millisecond, Delete);
     }
 
-    private void Ask(ICommand command, Action<IReply> answered)
+    private void Ask(AgentCommand command, Action<IReply> answered)
     {
         Action<IReply> afterTheStep = reply => world.At(0, () => answered(reply));
         world.Step(host, new MachineInput.Local(command, afterTheStep));

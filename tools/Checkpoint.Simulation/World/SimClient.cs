@@ -13,7 +13,8 @@ public sealed class SimClient
     private readonly SimWorld _world;
     private readonly SimHost _host;
     private readonly SessionId _session;
-    private readonly Dictionary<ulong, (ReplicaAgentProtocol.ICommand Command, Action<ReplicaAgentProtocol.IReply> Answered)> _open = [];
+    private readonly Dictionary<ulong, (ReplicaAgentProtocol.AgentCommand Command, Action<ReplicaAgentProtocol.IReply> Answered)>
+        _open = [];
     private readonly WireWriter _answer = new();
     private readonly ReadRequest.Element[] _elements = new ReadRequest.Element[SimCheckpoint.SectionCount];
     private ulong _number;
@@ -24,7 +25,8 @@ public sealed class SimClient
     }
 
     /// <summary>Commands without an answer, of a host that lives.</summary>
-    public IReadOnlyList<ReplicaAgentProtocol.ICommand> Open => _open.Count > 0 && _host.IsAlive && !_host.IsLeftOut ? [.. _open.Values.Select(open => open.Command)] : [];
+    public IReadOnlyList<ReplicaAgentProtocol.AgentCommand> Open =>
+        _open.Count > 0 && _host.IsAlive && !_host.IsLeftOut ? [.. _open.Values.Select(open => open.Command)] : [];
 
     public bool IsActive { get; set; } = true;
 
@@ -240,7 +242,7 @@ public sealed class SimClient
                 ok();
         });
 
-    private void Ask(Func<ulong, ReplicaAgentProtocol.ICommand> command, Action<ReplicaAgentProtocol.IReply> answered)
+    private void Ask(Func<ulong, ReplicaAgentProtocol.AgentCommand> command, Action<ReplicaAgentProtocol.IReply> answered)
     {
         var number = ++_number;
         var asked = command(number);

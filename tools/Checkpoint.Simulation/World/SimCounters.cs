@@ -106,7 +106,7 @@ public sealed class SimCounters(SimWorld world)
             world.At(0, () => Ask(incarnation, value, new ReplicaAgentProtocol.Change(++_number, incarnation, Session, 0, change, Deadline())));
         }
 
-        private void Ask(IncarnationId incarnation, int? value, ReplicaAgentProtocol.ICommand command)
+        private void Ask(IncarnationId incarnation, int? value, ReplicaAgentProtocol.AgentCommand command)
         {
             _asked = (incarnation, value ?? 0);
             if (host.IsAlive)

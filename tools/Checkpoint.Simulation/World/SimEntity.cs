@@ -61,7 +61,7 @@ internal sealed class SimEntity
     }
 
     /// <summary>It is on its way from here, whatever becomes of the host.</summary>
-    private void Write(IReadOnlyList<IEvent> rows)
+    private void Write(IReadOnlyList<Event> rows)
     {
         _isHeld = true;
         (string, byte[])[] bytes = [.. rows.Select(row => (CheckpointEventCodec.ManifestOf(row), CheckpointEventCodec.Encode(row, Times)))];

@@ -50,7 +50,7 @@ internal sealed class SimJudge(SimWorld world)
             call.WasOpen = Release(call.Program, call.Incarnation);
     }
 
-    public void OnRows(CheckpointName name, SimEntity run, IReadOnlyList<IEvent> rows)
+    public void OnRows(CheckpointName name, SimEntity run, IReadOnlyList<Event> rows)
     {
         foreach (var row in rows)
         {
@@ -152,7 +152,7 @@ internal sealed class SimJudge(SimWorld world)
     private static bool IsWanted(CreationAttributes? wanted, CreationAttributes opened) =>
         wanted is null || wanted with { RetentionDuration = opened.RetentionDuration } == opened;
 
-    private void OnRow(CheckpointName name, IEvent row)
+    private void OnRow(CheckpointName name, Event row)
     {
         var by = row switch
         {

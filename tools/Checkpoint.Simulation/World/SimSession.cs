@@ -95,5 +95,5 @@ public sealed class SimSession(SimWorld world, SimHost host)
             world.At(20 * Millisecond, Proceed);
     }
 
-    private void Ask(ReplicaAgentProtocol.ICommand command) => world.Step(host, new MachineInput.Local(command, this));
+    private void Ask(ReplicaAgentProtocol.AgentCommand command) => world.Step(host, new MachineInput.Local(command, this));
 }

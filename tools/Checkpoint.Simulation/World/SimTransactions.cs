@@ -158,7 +158,7 @@ public sealed class SimTransactions(SimWorld world)
                 : new ContentOp.DeleteSection(Accounts[index]);
         }
 
-        private void Ask(ReplicaAgentProtocol.ICommand command)
+        private void Ask(ReplicaAgentProtocol.AgentCommand command)
         {
             if (host.IsAlive)
                 world.Step(host, new MachineInput.Local(command, this));

@@ -112,7 +112,7 @@ internal sealed class AgentHost : IAsyncDisposable
         _views.OfAsync<ReplicaAgentProtocol.ViewServing>(view => view.Hosts.Order().SequenceEqual(hosts.Select(host => host.Id).Order()));
 
     /// <param name="seconds">Until the call's deadline.</param>
-    public Task<T> AskAsync<T>(Func<ulong, long, ReplicaAgentProtocol.ICommand> command, int seconds = 10) =>
+    public Task<T> AskAsync<T>(Func<ulong, long, ReplicaAgentProtocol.AgentCommand> command, int seconds = 10) =>
         Agent.Ask<T>(command(++_number, _clock.GetTimestamp() + (seconds * AisTime.NanosecondsPerSecond)), Patience);
 
     public async Task<(AisStatus Status, IncarnationId Incarnation)> CreateAsync(string name)

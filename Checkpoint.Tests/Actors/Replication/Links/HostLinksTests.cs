@@ -152,8 +152,8 @@ public sealed class HostLinksTests : IDisposable
         await using var a = await LinkedHost.StartAsync();
         await using var b = await LinkedHost.StartAsync();
 
-        a.Send(b, new WithoutBytes(7));
-        Assert.Equal((1L, typeof(InvalidOperationException)), (a.Links.Lost, a.Links.Unencoded?.GetType()));
+        a.Send(b, new HostMessage.Control(7, default, 1, 0, Body: null!));
+        Assert.Equal((1L, typeof(NullReferenceException)), (a.Links.Lost, a.Links.Unencoded?.GetType()));
         a.Send(b, new HostMessage.Recover(7));
 
         Assert.Equal((1L, null), (a.Links.Lost, a.Links.Unencoded));
@@ -331,6 +331,4 @@ public sealed class HostLinksTests : IDisposable
 
     private static HostMessage.Change Vector(ulong id, ContentOp.Write vector) =>
         new(1, new IncarnationId(new Guid(1, 0, 0, new byte[8])), 0, id, default, id, 1, 0, PastExpiration.IsDue, vector);
-
-    private sealed record WithoutBytes(long View) : HostMessage(View);
 }

@@ -131,7 +131,7 @@ public sealed class MachineGateTests
     public void Broken()
     {
         var (pump, checkpoint) = Start(2);
-        Assert.Throws<InvalidOperationException>(() => pump.Gates[0].Step(new Nonsense(), []));
+        Assert.ThrowsAny<InvalidOperationException>(() => pump.Gates[0].Step(new MachineInput.Local(null!, this), []));
         pump.Gates[1].Close();
 
         Assert.All(pump.Gates, gate => Assert.Null(Text(gate, checkpoint, Element("s"))));
@@ -217,6 +217,4 @@ public sealed class MachineGateTests
             text.Append(Encoding.UTF8.GetString(from.Bytes().Span));
         return text.ToString();
     }
-
-    private sealed record Nonsense : MachineInput;
 }

@@ -118,7 +118,7 @@ internal sealed class MachinePump
     }
 
     /// <summary>Asks, and gives the answer the time it needs.</summary>
-    public TReply Ask<TReply>(int host, Func<ulong, long, ReplicaAgentProtocol.ICommand> command)
+    public TReply Ask<TReply>(int host, Func<ulong, long, ReplicaAgentProtocol.AgentCommand> command)
         where TReply : ReplicaAgentProtocol.IReply
     {
         var number = ++_number;
@@ -161,7 +161,7 @@ internal sealed class MachinePump
     public ulong NextNumber() => ++_number;
 
     /// <summary>Leaves a command, for the present step or the next one to go on with.</summary>
-    public void Give(int host, ReplicaAgentProtocol.ICommand command) => Give(host, new MachineInput.Local(command, this));
+    public void Give(int host, ReplicaAgentProtocol.AgentCommand command) => Give(host, new MachineInput.Local(command, this));
 
     public void Give(int host, MachineInput input) => _inputs.Enqueue((host, input));
 
