@@ -9,6 +9,8 @@ using Checkpoint.Host.Lifecycle;
 using Checkpoint.Protocol;
 using Checkpoint.Transport;
 using Checkpoint.Transport.Links;
+using Checkpoint.Transport.Secrets;
+using Checkpoint.Transport.Tls;
 
 namespace Checkpoint.Host.Doctor;
 
@@ -72,7 +74,7 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
     /// <summary>Sockets name the address once more.</summary>
     private static string Told(Exception fault) => fault is SocketException { SocketErrorCode: var code } ? new SocketException((int)code).Message : fault.Message;
 
-    private static string AdviceOn(Exception fault, Address seed) => fault switch
+    internal static string AdviceOn(Exception fault, Address seed) => fault switch
     {
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "start that host; if it runs, it listens elsewhere, or a firewall refuses the port",
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
@@ -80,9 +82,10 @@ internal sealed class PeerFindings(HostConfiguration configuration, TimeProvider
         SocketException or TimeoutException or OperationCanceledException =>
             $"let TCP port {seed.Port} through the firewalls between the two machines, checkpoint.link.port and checkpoint.gateway.endpoint too; "
             + "or take it out of seed-nodes, if that machine is gone",
-        _ when fault.Message.Contains("NameMismatch", StringComparison.Ordinal) => $"give that host a certificate for {seed.Host}",
-        _ when fault.Message.Contains("NotTimeValid", StringComparison.Ordinal) => "renew that host's certificate, and compare the clocks of the two machines",
-        _ when fault.Message.Contains("secret", StringComparison.Ordinal) => "give all hosts the same checkpoint.secret-file, or certificates of one authority",
+        OtherSecretException or NoProofException => "give all hosts the same checkpoint.secret-file, or certificates of one authority",
+        _ when fault.GetBaseException() is CertificateException { IsForOtherName: true } => $"give that host a certificate for {seed.Host}",
+        _ when fault.GetBaseException() is CertificateException { IsOutOfDate: true } =>
+            "renew that host's certificate, and compare the clocks of the two machines",
         _ => "give both hosts certificates of one authority, and the same checkpoint.tls.enabled",
     };
 

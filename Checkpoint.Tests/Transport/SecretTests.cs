@@ -133,7 +133,7 @@ public sealed class SecretTests : IDisposable
 
         await pair.Left.WriteAsync((byte[])[.. System.Text.Encoding.ASCII.GetBytes(magic), version, role, .. new byte[32]]);
 
-        Assert.Equal(why, (await Assert.ThrowsAsync<AuthenticationException>(() => accepting)).Message);
+        Assert.Equal(why, (await Assert.ThrowsAnyAsync<AuthenticationException>(() => accepting)).Message);
     }
 
     [Fact(DisplayName = "Of many who need the file at once one makes it, and all have the same secret; the group may read it, nobody else")]

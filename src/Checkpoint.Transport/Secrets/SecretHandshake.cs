@@ -120,12 +120,12 @@ internal static class SecretHandshake
     {
         if (hello is [_, _, 0, 0, 0x12, _, 0x08, 0x01, ..]) // The length and the start of Akka's own first frame, an association.
         {
-            throw new AuthenticationException(
-                "the other side gives no proof of the secret. It is a .NET client without SecretFile, or a client or host of a release without secrets (docs/UPGRADING.md)");
+            throw new NoProofException(
+                ". It is a .NET client without SecretFile, or a client or host of a release without secrets (docs/UPGRADING.md)");
         }
 
         if (!hello.StartsWith("CKPT"u8))
-            throw new AuthenticationException("the other side gives no proof of the secret");
+            throw new NoProofException();
         if (hello[4] != Version)
             throw new AuthenticationException($"the other side speaks version {hello[4]} of the handshake, this one {Version}");
         return Enum.IsDefined((Role)hello[5]) ? (Role)hello[5] : throw new AuthenticationException($"there is no role {hello[5]}");

@@ -88,7 +88,13 @@ internal sealed class TlsCredentials
         if (chain is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
             throw new AuthenticationException("the other side sent no certificate (RemoteCertificateNotAvailable)");
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) && !EndsAtAuthority(chain))
-            throw new AuthenticationException($"the other side's certificate is not valid here: {Statuses(chain)}");
+        {
+            throw new CertificateException($"the other side's certificate is not valid here: {Statuses(chain)}")
+            {
+                IsOutOfDate = chain.ChainStatus.Any(status => status.Status.HasFlag(X509ChainStatusFlags.NotTimeValid)),
+            };
+        }
+
         return true;
     }
 
@@ -105,8 +111,12 @@ internal sealed class TlsCredentials
         var others = _options.ServerName.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Concat(loopback);
         if (!_options.ChecksHostName || !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) || others.Any(name => Matches(certificate, name)))
             return true;
-        throw new AuthenticationException(
-            $"the other side's certificate is not for {host} (RemoteCertificateNameMismatch). Behind a forwarded port or an alias, give a client the host's own name as Tls.ServerName or --server-name");
+        throw new CertificateException(
+            $"the other side's certificate is not for {host} (RemoteCertificateNameMismatch). "
+            + "Behind a forwarded port or an alias, give a client the host's own name as Tls.ServerName or --server-name")
+        {
+            IsForOtherName = true,
+        };
     }
 
     private X509ChainPolicy Policy(string usage)
