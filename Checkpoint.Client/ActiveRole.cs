@@ -90,7 +90,7 @@ internal sealed class ActiveRole<T>(CheckpointClient owner, SectionId section, F
     /// <summary>A refused write can tell the work of a lost leadership before the lease does. That is no failure of the work.</summary>
     private async Task<bool> WasFencedAsync(Task<T> done, SessionCheckpoint checkpoint, long fencing, CancellationToken cancel)
     {
-        if (done.Exception?.InnerException is not CheckpointException refusal || !Term.IsRefusal(refusal))
+        if (done.Exception?.InnerException is not CheckpointException { Cause: RefusalCause.TermEnded })
             return false;
 
         // Work that has bound its handle to another name or number would otherwise run again forever.

@@ -26,7 +26,7 @@ public static class CheckpointMessageCodec
         Opened => "o",
         Described => "d",
         Done => "k",
-        Refused => "f",
+        Refused refused => refused.StatesCause ? "f2" : "f",
         RollCall => "Q",
         Present => "q",
         _ => throw new ArgumentException($"{message.GetType().Name} has no manifest", nameof(message)),
@@ -72,7 +72,7 @@ public static class CheckpointMessageCodec
         object message = manifest switch
         {
             "O2" or "C2" or "U2" or "R2" or "R3" or "A2" or "D2" or "P2" => DecodeCommand(manifest, ref reader, now),
-            "o" or "d" or "k" or "f" => DecodeReply(manifest, ref reader),
+            "o" or "d" or "k" or "f" or "f2" => DecodeReply(manifest, ref reader),
             "Q" => new RollCall(reader.Name(), reader.I64(), reader.U64()),
             "q" => new Present(
                 reader.Name(),
@@ -208,6 +208,8 @@ public static class CheckpointMessageCodec
     {
         writer.U32((uint)refused.Status);
         writer.Text(refused.Reason);
+        if (refused.StatesCause)
+            writer.U8((byte)refused.Cause);
         return Handled.Yes;
     }
 
@@ -225,8 +227,15 @@ public static class CheckpointMessageCodec
                 reader.I64(),
                 [.. OpenerTable.Read(ref reader).Select(open => open.Opener)]),
             "k" => new Done(number),
-            _ => new Refused(number, (AisStatus)reader.U32(), reader.Text()),
+            _ => DecodeRefused(number, ref reader, statesCause: manifest == "f2"),
         };
+    }
+
+    private static Refused DecodeRefused(ulong number, ref WireReader reader, bool statesCause)
+    {
+        var (status, reason) = ((AisStatus)reader.U32(), reader.Text());
+        var cause = statesCause ? (RefusalCause)reader.U8() : RefusalSentences.CauseOf(status, reason);
+        return new(number, status, reason) { Cause = cause, StatesCause = statesCause };
     }
 
     private static void Opener(WireWriter writer, Opener opener)

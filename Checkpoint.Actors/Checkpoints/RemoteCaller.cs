@@ -16,5 +16,10 @@ internal sealed class RemoteCaller(HostId host, NodeServices node, IInternalActo
     public static void Post(NodeServices node, HostId to, object message) => node.Agent.Tell(
         new ReplicaAgent.Post(to, CheckpointMessageCodec.ManifestOf(message), CheckpointMessageCodec.Encode(message, node.Clock.GetTimestamp())), ActorRefs.NoSender);
 
-    protected override void TellInternal(object message, IActorRef sender) => Post(node, host, message);
+    protected override void TellInternal(object message, IActorRef sender)
+    {
+        if (message is CheckpointProtocol.Refused refused)
+            message = refused with { StatesCause = node.Machine?.Protocol >= ProtocolFor.RefusalCauses };
+        Post(node, host, message);
+    }
 }

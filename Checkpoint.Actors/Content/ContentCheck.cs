@@ -65,12 +65,14 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
                 ? new(AisStatus.FailedOperation, $"a section may have been created after update {since}: nothing was done")
                 : null;
         if (conditional.Sequence == SectionCondition.Absent)
-            return sections.Outline(id) is null ? null : new(AisStatus.FailedOperation, $"section {id} exists: nothing was done");
+            return sections.Outline(id) is null ? null : Naming(AisStatus.FailedOperation, $"section {id} exists: nothing was done");
         if (sections.Outline(id) is not { } outline)
-            return new(AisStatus.FailedOperation, $"section {id} does not exist any more: nothing was done. Read again, and create it if it is still wanted");
+            return Naming(
+                AisStatus.FailedOperation,
+                $"section {id} does not exist any more: nothing was done. Read again, and create it if it is still wanted");
         return outline.Sequence == conditional.Sequence
             ? null
-            : new(
+            : Naming(
                 AisStatus.FailedOperation,
                 $"section {id} was changed by update {outline.Sequence} since it was read: nothing was done. Read it again before you retry");
     }
@@ -112,7 +114,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         if (create.Id.IsDefault && attributes.MaxSectionIdSize == 0)
             return new(AisStatus.InvalidParam, "max-section-id-size 0 leaves no room for a generated id");
         if (!create.Id.IsDefault && OutlineOf(create.Id) is not null)
-            return new(AisStatus.Exist, $"section {create.Id} exists");
+            return Naming(AisStatus.Exist, $"section {create.Id} exists");
         if ((uint)(sections.Count + Added) >= attributes.MaxSections)
             return new(
                 AisStatus.NoSpace,
@@ -143,7 +145,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
     {
         var result = SetExpiration(patch.Id, patch.ExpirationTime);
         if (result.Status == AisStatus.Ok && patch.TruncatedSize is { } size && !MayTruncate(patch, size))
-            return new(AisStatus.InvalidParam, $"section {patch.Id} cannot be truncated to {size} bytes");
+            return Naming(AisStatus.InvalidParam, $"section {patch.Id} cannot be truncated to {size} bytes");
         if (result.Status != AisStatus.Ok || patch.Elements.Count == 0)
             return result;
         var mayBeLarge = attributes == RedisKeys.Attributes && RedisKeys.IsPaged(OutlineOf(patch.Id)!.Value.Tag.Type);
@@ -177,9 +179,9 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         if (OutlineOf(element.Id) is not { } outline)
             return Absent(element.Id);
         if (outline.IsCorrupted)
-            return new(AisStatus.NotExist, CorruptedReason(element.Id));
+            return Naming(AisStatus.NotExist, CorruptedReason(element.Id));
         if (!mayBeLarge && outline.Size > ContentLimits.SectionSizeMaxBytes)
-            return new(AisStatus.NoResources, LargeReason(element.Id, outline.Size));
+            return Naming(AisStatus.NoResources, LargeReason(element.Id, outline.Size));
         var size = _grown?.TryGetValue(element.Id, out var grown) == true ? grown : outline.Size;
         if (range.IsEmpty || range.IsWithin((ulong)size))
             return null;
@@ -189,6 +191,9 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
             (_grown ??= new(count)).At(element.Id) = range.EndSize;
         return null;
     }
+
+    /// <summary>A refusal whose reason has the id of a section.</summary>
+    internal static ContentResult Naming(AisStatus status, string reason) => new(status, reason) { Cause = RefusalCause.NamesSection };
 
     internal static string CorruptedReason(SectionId id) => $"section {id} is corrupted; only overwrite and delete work on it";
 
@@ -209,7 +214,7 @@ internal sealed class ContentCheck(CreationAttributes attributes, PendingSection
         ? new(AisStatus.InvalidParam, "the default section can neither be deleted nor given an expiration time")
         : null;
 
-    private static ContentResult Absent(SectionId id) => new(AisStatus.NotExist, $"section {id} does not exist");
+    private static ContentResult Absent(SectionId id) => Naming(AisStatus.NotExist, $"section {id} does not exist");
 
     private ContentResult? TooLong(int length) => (ulong)length > attributes.MaxSectionSize
         ? new(AisStatus.InvalidParam, $"{length} bytes are above max-section-size {attributes.MaxSectionSize}")

@@ -20,7 +20,7 @@ internal sealed class SectionReader(
 
     private readonly Queue<(int Index, FrozenRange Range)> _long = new();
     private readonly ReadOnlyMemory<byte>[] _data = new ReadOnlyMemory<byte>[elements.Count];
-    private ReadResult? _refused = elements.Count == 0 ? ReadResult.Refused(AisStatus.InvalidParam, "a vector of 0 elements") : null;
+    private QueryResult.Refused? _refused = elements.Count == 0 ? new(AisStatus.InvalidParam, "a vector of 0 elements") : null;
     private int _looked;
     private SectionOutline _last;
 
@@ -35,11 +35,9 @@ internal sealed class SectionReader(
     /// <summary>Bytes of all that was found so far.</summary>
     public long Bytes { get; private set; }
 
-    public ReadResult Read => _refused ?? new(AisStatus.Ok, _data);
+    public ReadResult Read => _refused is { } no ? new(no.Status, [], no.Reason, no.ErroneousIndex) : new(AisStatus.Ok, _data);
 
-    public QueryResult Result => _refused is { } refused
-        ? new QueryResult.Refused(refused.Status, refused.Reason, refused.ErroneousIndex)
-        : new QueryResult.Read(Buffers);
+    public QueryResult Result => (QueryResult?)_refused ?? new QueryResult.Read(Buffers);
 
     private ReadOnlyMemory<byte>[] Buffers =>
         withHead ? [HeadOf(_last), .. _data]
@@ -89,11 +87,11 @@ internal sealed class SectionReader(
         else if ((overlay is not null ? overlay.Outline : stable.Exists ? stable.Outline : null) is not { } section)
             OnAbsent(index);
         else if (section.IsCorrupted)
-            Refuse(AisStatus.NotExist, ContentCheck.CorruptedReason(element.Id), index);
+            Refuse(AisStatus.NotExist, ContentCheck.CorruptedReason(element.Id), index, RefusalCause.NamesSection);
         else if (range.Offset > (ulong)section.Size)
             Refuse(AisStatus.InvalidParam, $"offset {range.Offset} is beyond the section's {section.Size} bytes", index);
         else if (section.LengthIn(range) > ContentLimits.SectionSizeMaxBytes)
-            Refuse(AisStatus.NoResources, ContentCheck.LargeReason(element.Id, section.Size), index);
+            Refuse(AisStatus.NoResources, ContentCheck.LargeReason(element.Id, section.Size), index, RefusalCause.NamesSection);
         else if (room?.TryReserve(section.LengthIn(range) + (withHead ? SectionHead.SizeBytes : 0)) == false)
             Refuse(AisStatus.NoMemory, room.Refused!, -1);
         else if (room is null && Bytes + section.LengthIn(range) > LinkCodec.UpdateMaxBytes)
@@ -115,7 +113,7 @@ internal sealed class SectionReader(
     {
         if (Facts is null)
         {
-            Refuse(AisStatus.NotExist, $"section {elements[index].Id} does not exist", index);
+            Refuse(AisStatus.NotExist, $"section {elements[index].Id} does not exist", index, RefusalCause.NamesSection);
             return;
         }
 
@@ -141,9 +139,9 @@ internal sealed class SectionReader(
         return length / ContentWork.PerElement * ContentWork.PerElement;
     }
 
-    private void Refuse(AisStatus status, string reason, int index)
+    private void Refuse(AisStatus status, string reason, int index, RefusalCause cause = RefusalCause.None)
     {
-        _refused = ReadResult.Refused(status, reason, index);
+        _refused = new(status, reason, index) { Cause = cause };
         Dispose();
     }
 }

@@ -50,7 +50,8 @@ internal sealed class TransactionCheck
         }
 
         if (due.Count > 0)
-            yield return Refused(new(AisStatus.FailedOperation, $"section {due[0]} has expired: nothing was done"), first) with { Expiry = new(due, time) };
+            yield return Refused(ContentCheck.Naming(AisStatus.FailedOperation, $"section {due[0]} has expired: nothing was done"), first)
+                with { Expiry = new(due, time) };
     }
 
     private IEnumerable<ContentVerdict?> Conditions()
@@ -79,7 +80,7 @@ internal sealed class TransactionCheck
             var change = Resolve(asked);
             var id = SectionOps.IdOf(change);
             var result = isNamed.At(id) || change is ContentOp.CreateSection { Id.IsDefault: true }
-                ? new(AisStatus.InvalidParam, $"section {id}: each change of a transaction needs a section of its own")
+                ? ContentCheck.Naming(AisStatus.InvalidParam, $"section {id}: each change of a transaction needs a section of its own")
                 : _check.Check(change);
             isNamed.At(id) = true;
             _check.Added += change is ContentOp.CreateSection ? 1 : 0;

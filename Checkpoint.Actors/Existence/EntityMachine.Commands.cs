@@ -130,8 +130,9 @@ internal sealed partial class EntityMachine
             yield break;
         }
 
+        var cause = ReplicaAgentProtocol.CauseOf(_reply);
         yield return Record([new Deleted(created.Incarnation, DeletionReason.NotCreated)], AisStatus.Timeout);
-        NotOpened(open, status, reason);
+        NotOpened(open, status, reason, cause);
     }
 
     private IEnumerable<Wait?> Join(CheckpointProtocol.Open open, CheckpointDecision.Join join, ReplicaAgentProtocol.Live live)
@@ -164,7 +165,7 @@ internal sealed partial class EntityMachine
     /// Whatever the replicas did, the opener is not counted and a creation is taken back: TRY_AGAIN, unless the caller's time is up.
     /// NOT_EXIST from the replicas means that the view changed meanwhile; what exists in the new one the next try will see.
     /// </summary>
-    private void NotOpened(CheckpointProtocol.Open open, AisStatus status, string reason) =>
+    private void NotOpened(CheckpointProtocol.Open open, AisStatus status, string reason, RefusalCause cause = RefusalCause.None) =>
         Refuse(
             status switch
             {
@@ -172,7 +173,8 @@ internal sealed partial class EntityMachine
                 AisStatus.Timeout or AisStatus.NotExist or AisStatus.Unavailable => AisStatus.TryAgain,
                 _ => status,
             },
-            reason);
+            reason,
+            cause);
 
     /// <summary>
     /// An open in flight stays so until the next roll call, whatever this run answers: the run before this one may have answered it, and its caller takes the first answer.
@@ -281,7 +283,8 @@ internal sealed partial class EntityMachine
 
     private void Done() => Answer(n => new CheckpointProtocol.Done(n));
 
-    private void Refuse(AisStatus status, string reason) => Answer(n => new CheckpointProtocol.Refused(n, status, reason));
+    private void Refuse(AisStatus status, string reason, RefusalCause cause = RefusalCause.None) =>
+        Answer(n => new CheckpointProtocol.Refused(n, status, reason) { Cause = cause });
 
     private void Answer(Func<ulong, CheckpointProtocol.IReply> reply)
     {

@@ -76,7 +76,7 @@ internal sealed partial class EntityMachine
     {
         _mayHaveWritten = !failure.IsUnwritten;
         if (failure is { IsUnwritten: true, IsFull: true } && _commands.Current is CheckpointProtocol.Open && rows.Events[^1] is Created)
-            Refuse(AisStatus.NoResources, failure.Reason);
+            Refuse(AisStatus.NoResources, failure.Reason, RefusalCause.MemoryFull);
         else if ((failure.IsUnwritten ? rows.IfRefused : rows.IfLost) == AisStatus.TryAgain)
             Refuse(AisStatus.TryAgain, failure.Reason);
         else

@@ -125,5 +125,10 @@ public static class CheckpointProtocol
     public sealed record Refused(ulong Number, AisStatus Status, string Reason) : CheckpointReply(Number)
     {
         public override AisStatus Status { get; } = Status;
+
+        internal RefusalCause Cause { get; init; }
+
+        /// <inheritdoc cref="HostMessage.ChangeAnswer.StatesCause"/>
+        internal bool StatesCause { get; init; }
     }
 }

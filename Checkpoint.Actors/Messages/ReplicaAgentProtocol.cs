@@ -31,6 +31,14 @@ public static class ReplicaAgentProtocol
         string? Reason { get; }
     }
 
+    internal static RefusalCause CauseOf(IReply? reply) => reply switch
+    {
+        ChangeAnswer answer => answer.Result.Cause,
+        QueryAnswer { Result: QueryResult.Refused refused } => refused.Cause,
+        Done done => done.Cause,
+        _ => RefusalCause.None,
+    };
+
     // ---- content: from Sessions ----
 
     /// <summary>Orders a change; <see cref="ChangeAnswer"/> when the creation flags' promise is kept. A session's numbers only rise.</summary>
@@ -131,6 +139,8 @@ public static class ReplicaAgentProtocol
 
     public sealed record Done(ulong Number, AisStatus Status, string? Reason = null) : IReply
     {
+        internal RefusalCause Cause { get; init; }
+
         public static Done Ok(ulong number) => new(number, AisStatus.Ok);
     }
 

@@ -234,7 +234,7 @@ public sealed class Administration : ReceiveActor
 
         if (!isForced && _status!.ViewHosts.Count > 1 && WhyNoView() is { } why)
         {
-            Finish(AisStatus.BadOperation, why);
+            Finish(AisStatus.BadOperation, why, cause: RefusalCause.NoView);
             return;
         }
 
@@ -344,14 +344,19 @@ public sealed class Administration : ReceiveActor
         _setup.Node.Agent.Tell(new ReplicaAgentProtocol.Change(_order.Number, found.Incarnation, new SessionId(Guid.NewGuid()), 0, op, _order.Deadline), Self);
     }
 
-    private Handled Finish(AisStatus status, string? reason = null, SessionProtocol.Result? body = null)
+    private Handled Finish(
+        AisStatus status, string? reason = null, SessionProtocol.Result? body = null, RefusalCause cause = RefusalCause.None)
     {
-        _session.Tell(new Done(_order.Number, status, reason, body));
+        _session.Tell(new Done(_order.Number, status, reason, body) { Cause = cause });
         Context.Stop(Self);
         return Handled.Yes;
     }
 
-    internal sealed record Done(ulong Number, AisStatus Status, string? Reason, SessionProtocol.Result? Body) : INoSerializationVerificationNeeded;
+    internal sealed record Done(ulong Number, AisStatus Status, string? Reason, SessionProtocol.Result? Body)
+        : INoSerializationVerificationNeeded
+    {
+        public RefusalCause Cause { get; init; }
+    }
 
     private sealed record Probed(SessionProtocol.DeclareDead Command, string? Refusal) : INoSerializationVerificationNeeded;
 

@@ -93,7 +93,8 @@ public sealed class Session : ReceiveActor
         Receive<ReplicaAgentProtocol.LeftOut>(OnLeftOut);
         Receive<SessionRegistry.LeaveNow>(OnLeave);
         Receive<SessionRegistry.CloseThese>(orphans => Step(now => _state.Adopt(orphans.Opens, orphans.Owned, now, _effects)));
-        Receive<Administration.Done>(done => Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects)));
+        Receive<Administration.Done>(done =>
+            Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects, cause: done.Cause)));
         Receive<SnapshotReader.Done>(done => Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects)));
         Receive<Stale.StaleReader.Done>(done =>
             Step(now => _state.Administered(done.Number, done.Status, done.Reason, done.Body, now, _effects, done.ErroneousIndex)));

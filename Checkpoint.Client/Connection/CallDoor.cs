@@ -59,8 +59,9 @@ internal sealed class CallDoor(ClientConnection connection, ConnectionSetup setu
         where T : SessionProtocol.Result => OkOrThrow(answer).Body as T
             ?? throw new CheckpointException(AisStatus.Version, $"the host answered with {answer.Body?.GetType().Name ?? "nothing"} instead of {typeof(T).Name}");
 
-    public static SessionProtocol.Answer OkOrThrow(SessionProtocol.Answer answer) =>
-        answer.Status == AisStatus.Ok ? answer : throw new CheckpointException(answer.Status, answer.Reason, answer.ErroneousIndex);
+    public static SessionProtocol.Answer OkOrThrow(SessionProtocol.Answer answer) => answer.Status == AisStatus.Ok
+        ? answer
+        : throw new CheckpointException(answer.Status, answer.Reason, answer.ErroneousIndex) { Cause = answer.Cause };
 
     private async ValueTask<SessionProtocol.Answer> CallAfterAsync(
         Task start, SessionProtocol.Command command, AisStatus expected, CancellationToken cancel)

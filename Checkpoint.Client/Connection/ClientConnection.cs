@@ -322,7 +322,7 @@ internal sealed class ClientConnection
     private Handled DoEndOfChanges(ConnectionEffect.EndOfChanges end)
     {
         if (_readers.Remove(end.Handle, out var reader))
-            reader.End(new CheckpointException(end.Status, end.Reason));
+            reader.End(new CheckpointException(end.Status, end.Reason) { Cause = end.Cause });
         return Handled.Yes;
     }
 

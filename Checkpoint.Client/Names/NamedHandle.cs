@@ -1,5 +1,4 @@
 using Checkpoint.Client.Connection;
-using Checkpoint.Protocol;
 
 namespace Checkpoint.Client;
 
@@ -45,7 +44,7 @@ internal sealed class NamedHandle(ICheckpointClient client, Func<Task<ICheckpoin
             return;
         lock (_gate)
         {
-            if (OwnOpenFlags.IsUnlinked(cause?.Reason))
+            if (cause?.Cause == RefusalCause.Unlinked)
                 _unlinked.Add(opened.Result.Incarnation);
             if (_opened != opened)
                 return;

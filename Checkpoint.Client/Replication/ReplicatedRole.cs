@@ -75,7 +75,7 @@ internal sealed class ReplicatedRole(
     }
 
     private bool Passes(CheckpointException refusal) => client.Status != ConnectionStatus.Closed
-        && (refusal.Status.IsOutageOrLostHandle() || refusal.Status == AisStatus.BadOperation || Term.IsRefusal(refusal));
+        && (refusal.Status.IsOutageOrLostHandle() || refusal.Status == AisStatus.BadOperation || refusal.Cause == RefusalCause.TermEnded);
 
     /// <returns>The work if it has ended by itself; null if the term has ended first.</returns>
     private async Task<Task?> LeadAsync(SessionCheckpoint handle, FollowedCheckpoint followed, long fencing, CancellationToken lost)

@@ -31,19 +31,17 @@ public sealed class RedisOutcomeTests : IDisposable
     }
 
     [Theory(DisplayName = "Only a full memory gets OOM, and a disk that fails gets MISCONF, as in Redis")]
-    [InlineData(AisStatus.NoResources, "this host holds 900 bytes and its limit is 1000", "OOM")]
-    [InlineData(AisStatus.NoResources, "b:4711 takes 5 more bytes from this host, and the update has 9", "OOM")]
-    [InlineData(AisStatus.NoResources, "b:4711 is at its memory limit", "OOM")]
-    [InlineData(AisStatus.NoMemory, "b:4711 is out of memory", "OOM")]
-    [InlineData(AisStatus.NoResources, "the store of b:4711 cannot be written: saved checkpoints cannot grow", "MISCONF")]
-    [InlineData(AisStatus.NoResources, "the update has 9 bytes, and one update at most 5", "LIMIT")]
-    [InlineData(AisStatus.NoResources, "this host holds 9 checkpoints, which is its limit", "LIMIT")]
-    [InlineData(AisStatus.NoMemory, "5 + 9 bytes in flight, at most 10 a client", "LIMIT")]
-    [InlineData(AisStatus.InvalidParam, "9 bytes are above max-section-size 5", "LIMIT")]
-    public async Task Codes(AisStatus status, string reason, string code)
+    [InlineData(AisStatus.NoResources, (byte)RefusalCause.MemoryFull, "in other words", "OOM")]
+    [InlineData(AisStatus.NoMemory, (byte)RefusalCause.MemoryFull, "in other words", "OOM")]
+    [InlineData(AisStatus.NoResources, (byte)RefusalCause.StoreFailing, "in other words", "MISCONF")]
+    [InlineData(AisStatus.NoResources, (byte)RefusalCause.None, "the store of b:4711 is out of memory", "LIMIT")]
+    [InlineData(AisStatus.NoMemory, (byte)RefusalCause.None, "5 + 9 bytes in flight, at most 10 a client", "LIMIT")]
+    [InlineData(AisStatus.InvalidParam, (byte)RefusalCause.None, "9 bytes are above max-section-size 5", "LIMIT")]
+    public async Task Codes(AisStatus status, byte cause, string reason, string code)
     {
         using var client = await _cluster.ConnectAsync();
         Host.CommitFailure = status;
+        Host.CommitFailureCause = (RefusalCause)cause;
         Host.CommitFailureReason = reason;
 
         var reply = await client.SayAsync("SET k v");

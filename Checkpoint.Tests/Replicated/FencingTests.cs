@@ -33,7 +33,7 @@ public sealed class FencingTests : IAsyncLifetime
         var refused = await Assert.ThrowsAsync<CheckpointException>(async () => await bound.SetAsync("last", Bytes("0")));
         await invoices.SetAsync("other", Bytes("1"));
 
-        Assert.True(Term.IsRefusal(refused));
+        Assert.Equal(RefusalCause.TermEnded, refused.Cause);
         Assert.Equal("1", Text(await invoices.ReadAsync("last")));
     }
 
@@ -62,7 +62,11 @@ public sealed class FencingTests : IAsyncLifetime
         await client.Unwrap()!.Calls.CallAsync(new SessionProtocol.Change(leaders.Id, release), default);
 
         foreach (var handle in (ICheckpoint[])[job.Progress, other])
-            Assert.True(Term.IsRefusal(await Assert.ThrowsAsync<CheckpointException>(() => handle.SetAsync("last", Bytes("0")).AsTask())));
+        {
+            var refused = await Assert.ThrowsAsync<CheckpointException>(() => handle.SetAsync("last", Bytes("0")).AsTask());
+            Assert.Equal(RefusalCause.TermEnded, refused.Cause);
+        }
+
         job.End.SetResult();
         (await NextAsync()).End.SetResult();
         await application.StopAsync();

@@ -272,7 +272,10 @@ internal sealed class QueueLanguage : ITranscriptLanguage
     private QueueInput AnswerTo(QueueEffect request, AisStatus? refusal)
     {
         var reason = refusal is AisStatus.NoMemory or AisStatus.NoResources ? "a host is out of memory" : "the reason";
-        var answer = new SessionProtocol.Answer(0, refusal ?? AisStatus.Ok, reason);
+        var answer = new SessionProtocol.Answer(0, refusal ?? AisStatus.Ok, reason)
+        {
+            Cause = refusal is AisStatus.NoMemory or AisStatus.NoResources ? RefusalCause.MemoryFull : RefusalCause.None,
+        };
         var failure = refusal is null ? null : HostException.Of(answer, isChange: false);
         switch (request)
         {

@@ -92,7 +92,8 @@ public static class CheckpointFollower
                     sections.Add(section.Id);
                 return sections;
             }
-            catch (CheckpointException e) when (e.Status is AisStatus.TryAgain or AisStatus.Unavailable || LacksActiveReplica(e))
+            catch (CheckpointException e)
+                when (e.Status is AisStatus.TryAgain or AisStatus.Unavailable || e.Cause == RefusalCause.NoActiveReplica)
             {
                 await Task.Delay(Pause, TimeProvider.System, cancel).ConfigureAwait(false); // The connection moved on the way.
             }
@@ -123,16 +124,12 @@ public static class CheckpointFollower
             {
                 return await ask().ConfigureAwait(false);
             }
-            catch (CheckpointException e) when (e.Status == AisStatus.Unavailable || LacksActiveReplica(e))
+            catch (CheckpointException e) when (e.Status == AisStatus.Unavailable || e.Cause == RefusalCause.NoActiveReplica)
             {
                 await Task.Delay(Pause, TimeProvider.System, cancel).ConfigureAwait(false);
             }
         }
     }
-
-    /// <summary>Only the reason tells this from a checkpoint that is gone. Hosts of all releases give the same one.</summary>
-    private static bool LacksActiveReplica(CheckpointException refusal) =>
-        refusal.Status == AisStatus.NotExist && refusal.Reason.EndsWith("has no active replica", StringComparison.Ordinal);
 
     private readonly record struct SectionVersion(long Sequence, DateTimeOffset LastUpdate)
     {

@@ -34,6 +34,9 @@ internal sealed class MachineContext(HostId self, MachineOptions options, ulong 
     /// <summary>The number of the view that this host has adopted.</summary>
     public long View { get; set; }
 
+    /// <summary>That view has <see cref="ProtocolFor.RefusalCauses"/>.</summary>
+    public bool StatesCauses { get; set; }
+
     /// <summary>When it adopted that view, by its monotonic clock.</summary>
     public long AdoptedAt { get; set; }
 

@@ -531,6 +531,7 @@ public sealed partial class HostMachine
     private void OnAdopted(View view)
     {
         _context.View = view.Number;
+        _context.StatesCauses = view.Protocol >= ProtocolFor.RefusalCauses;
         _early.Clear();
         _gossip.OnAdopted(view);
         _moved.OnAdopted();

@@ -26,6 +26,6 @@ internal static class TermCheck
     {
         var present = holder is null ? "no leader" : $"the leader with the fencing number {holder.Fencing}";
         var reason = $"this write has the fencing number {term.Fencing}, and {term.Leadership} has {present}";
-        return new(AisStatus.Access, $"{Term.RefusalPrefix} {reason}");
+        return new(AisStatus.Access, $"{Term.RefusalPrefix} {reason}") { Cause = RefusalCause.TermEnded };
     }
 }

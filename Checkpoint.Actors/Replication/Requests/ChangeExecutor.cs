@@ -99,7 +99,7 @@ internal sealed class ChangeExecutor(
         if (replica.IsSetAside)
             return (SetAsideText.Result(replica), 0);
         if (change.FollowsName && replica.State.Unlinked)
-            return (new(AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name)), 0);
+            return (new(AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name)) { Cause = RefusalCause.Unlinked }, 0);
         if (MoveRefusal(replica, change.Op) is { } moved)
             return (moved, 0);
         if (change.Term is { } term && TermCheck.Refusal(replicas, replica, term) is { } fenced)
@@ -107,7 +107,7 @@ internal sealed class ChangeExecutor(
         if (PastExpirations.Judge(change.Op, change.Past, context.Wall) is not { } op)
             return (new(AisStatus.InvalidParam, "the expiration time is past"), 0);
         if (replica.LacksActive && !change.NeedsNoActive)
-            return (new(AisStatus.NotExist, $"{replica.State.Name} has no active replica"), 0);
+            return (new(AisStatus.NotExist, $"{replica.State.Name} has no active replica") { Cause = RefusalCause.NoActiveReplica }, 0);
         if (op is ContentOp.CreateSection { Owner: not null } create)
         {
             if (_fencing.TakeRaise(replica) is { } raise && Judge(replica, raise, null).Concrete is { } floor)
@@ -215,13 +215,16 @@ internal sealed class ChangeExecutor(
         var mayUseReserve = growth > 0 && treatment.Reserve != ReserveUse.None && growth <= treatment.ReserveGrowthMaxBytes;
         var grows = growth > 0 && !replica.IsJournal && !mayUseReserve;
         if (grows && quota.WithoutMemory() is { } exhausted)
-            return new(AisStatus.NoMemory, exhausted);
+            return new(AisStatus.NoMemory, exhausted) { Cause = RefusalCause.MemoryFull };
         if (grows && quota.WithoutDisk(replica.State.Level) is { } failing)
-            return new(AisStatus.NoResources, failing);
+            return new(AisStatus.NoResources, failing) { Cause = RefusalCause.StoreFailing };
         var demand = Quota.DemandOf(concrete, growth);
         var use = grows ? ReserveUse.None : mayUseReserve ? treatment.Reserve : ReserveUse.All;
         return (grows || use == ReserveUse.Half || concrete.DataBytes > 0) && quota.Refuse(demand, use) is { } reason
             ? new((growth == 0 || mayUseReserve) && quota.FitsReserve(demand) ? AisStatus.TryAgain : AisStatus.NoResources, reason)
+            {
+                Cause = RefusalCause.MemoryFull,
+            }
             : null;
     }
 

@@ -94,7 +94,11 @@ internal sealed class ChangeRequest(
             return;
         }
 
-        var answer = new HostMessage.ChangeAnswer(Context.View, Id, wasMoved, result) { Sequence = command.WantsSequence ? OrderedAs : 0 };
+        var answer = new HostMessage.ChangeAnswer(Context.View, Id, wasMoved, result)
+        {
+            Sequence = command.WantsSequence ? OrderedAs : 0,
+            StatesCause = result.Status != AisStatus.Ok && Context.StatesCauses,
+        };
         AnswerKeeper?.Keep(command.Number, answer);
         Context.Send(Peer!, answer);
     }

@@ -38,8 +38,16 @@ internal sealed class ControlRequest(MachineContext context, Controls controls, 
     protected override void Tell(ContentResult result, bool wasMoved)
     {
         if (IsRemote)
-            Context.Send(Peer!, new HostMessage.ControlAnswer(Context.View, Id, wasMoved, result.Status, result.Reason));
+        {
+            Context.Send(Peer!, new HostMessage.ControlAnswer(Context.View, Id, wasMoved, result.Status, result.Reason)
+            {
+                Cause = result.Cause,
+                StatesCause = result.Status != AisStatus.Ok && Context.StatesCauses,
+            });
+        }
         else if (NeedsAnswer)
-            Context.Reply(Caller!, new ReplicaAgentProtocol.Done(command.Number, result.Status, result.Reason));
+        {
+            Context.Reply(Caller!, new ReplicaAgentProtocol.Done(command.Number, result.Status, result.Reason) { Cause = result.Cause });
+        }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class Controls(
         if (answer.WasMoved || (answer.Status == AisStatus.TryAgain && control.Body is ControlBody.SetActive))
             requests.Hold(control, Pause);
         else
-            control.Answer(new(answer.Status, answer.Reason));
+            control.Answer(new(answer.Status, answer.Reason) { Cause = answer.Cause });
         return Handled.Yes;
     }
 
@@ -247,14 +247,14 @@ internal sealed class Controls(
         var usesReserve = ServiceCheckpoints.TreatmentOf(state.Name).Reserve != ReserveUse.None;
         if (!usesReserve && quota.WithoutMemory() is { } reason)
         {
-            control.Answer(new(AisStatus.NoMemory, reason));
+            control.Answer(new(AisStatus.NoMemory, reason) { Cause = RefusalCause.MemoryFull });
             return true;
         }
 
         state = state with { Level = context.Options.Levels.Of(state.Name) };
         if (!usesReserve && quota.WithoutDisk(state.Level) is { } failing)
         {
-            control.Answer(new(AisStatus.NoResources, failing));
+            control.Answer(new(AisStatus.NoResources, failing) { Cause = RefusalCause.StoreFailing });
             return true;
         }
 

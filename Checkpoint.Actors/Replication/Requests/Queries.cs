@@ -227,7 +227,8 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
                 requests.Hold(query); // Perhaps a later view has it.
         }
         else if (query.FollowsName && replica.State.Unlinked)
-            query.Answer(new ContentResult(AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name)));
+            query.Answer(
+                new ContentResult(AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name)) { Cause = RefusalCause.Unlinked });
         else if (replica is { IsSynchronous: true, IsFull: true, IsSetAside: false } && query.Body is not QueryBody.Synchronize)
             ServeStable(query, replica);
         else if (query.Body is ReplicaAgentProtocol.TakeSnapshot or ReplicaAgentProtocol.ScanLocal)
@@ -323,7 +324,10 @@ internal sealed class Queries(MachineContext context, ViewKeeper keeper, Heartbe
 
         if (replica.LacksActive)
         {
-            query.Answer(new ContentResult(AisStatus.NotExist, $"{replica.State.Name} has no active replica"));
+            query.Answer(new ContentResult(AisStatus.NotExist, $"{replica.State.Name} has no active replica")
+            {
+                Cause = RefusalCause.NoActiveReplica,
+            });
             return;
         }
 

@@ -52,17 +52,23 @@ internal sealed class QueryRequest(MachineContext context, Queries queries, Repl
     }
 
     protected override void Tell(ContentResult result, bool wasMoved) =>
-        Tell(new QueryResult.Refused(result.Status, result.Reason, result.ErroneousIndex), wasMoved);
+        Tell(new QueryResult.Refused(result.Status, result.Reason, result.ErroneousIndex) { Cause = result.Cause }, wasMoved);
 
     private void Tell(QueryResult result, bool wasMoved)
     {
         if (result is QueryResult.Refused)
             Room?.Release();
         if (IsRemote)
-            Context.Send(Peer!, new HostMessage.QueryAnswer(Context.View, Id, wasMoved, Sendable(result)));
+            Send(Sendable(result), wasMoved);
         else
             Context.Reply(Caller!, new ReplicaAgentProtocol.QueryAnswer(
                 command.Number, result is QueryResult.OwnerFound found ? found with { Lease = Context.LeaseLeft } : result, Room));
+    }
+
+    private void Send(QueryResult result, bool wasMoved)
+    {
+        var statesCause = result is QueryResult.Refused && Context.StatesCauses;
+        Context.Send(Peer!, new HostMessage.QueryAnswer(Context.View, Id, wasMoved, result) { StatesCause = statesCause });
     }
 
     /// <summary>What no link would take is refused instead of being lost on the way.</summary>

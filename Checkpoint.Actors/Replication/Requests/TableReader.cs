@@ -94,9 +94,9 @@ internal static class TableReader
 
     private static QueryResult FindOwner(SectionId id, SectionOutline? section) => section switch
     {
-        null => new QueryResult.Refused(AisStatus.NotExist, $"section {id} does not exist"),
+        null => new QueryResult.Refused(AisStatus.NotExist, $"section {id} does not exist") { Cause = RefusalCause.NamesSection },
         { Owner: { } owner } => new QueryResult.OwnerFound(owner),
-        _ => new QueryResult.Refused(AisStatus.BadOperation, $"section {id} is not ephemeral"),
+        _ => new QueryResult.Refused(AisStatus.BadOperation, $"section {id} is not ephemeral") { Cause = RefusalCause.NamesSection },
     };
 
     private static (QueryResult? Result, IQuerySteps? Steps) Whole(IQuerySteps steps)

@@ -12,7 +12,7 @@ internal sealed class Tracking(MachineContext context, Replicas replicas, ViewSt
         if (replicas.Find(track.Incarnation) is not { } replica)
             Refuse(track, caller, recovery.IsStarted && !recovery.IsRecovering ? AisStatus.NotExist : AisStatus.TryAgain, "no such incarnation here");
         else if (track.FollowsName && replica.State.Unlinked)
-            Refuse(track, caller, AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name));
+            Refuse(track, caller, AisStatus.BadHandle, OwnOpenFlags.UnlinkedReason(replica.Name), RefusalCause.Unlinked);
         else if (!replica.IsFull)
             Refuse(track, caller, AisStatus.TryAgain, "this host's replica is catching up");
         else if (replica.IsSetAside)
@@ -72,5 +72,6 @@ internal sealed class Tracking(MachineContext context, Replicas replicas, ViewSt
         context.Jobs.Begin(replica.Job = job);
     }
 
-    private void Refuse(Track track, object caller, AisStatus status, string reason) => context.Reply(caller, new Done(track.Number, status, reason));
+    private void Refuse(Track track, object caller, AisStatus status, string reason, RefusalCause cause = RefusalCause.None) =>
+        context.Reply(caller, new Done(track.Number, status, reason) { Cause = cause });
 }

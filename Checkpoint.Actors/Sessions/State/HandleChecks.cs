@@ -36,9 +36,9 @@ public static class HandleChecks
     private static Refusal? CheckArguments(Command command, CreationAttributes attributes, ProfileRules rules) => command switch
     {
         Change { Op: ContentOp.IfUnchanged conditional } change => CheckArguments(change with { Op = conditional.Change }, attributes, rules),
-        Change { Op: ContentOp.Set set } when (set.Id.IsDefault ? !attributes.HasDefaultSection : attributes.MaxSections == 1) => Refusal.Invalid(set.Id.IsDefault
-            ? "the section has no id; only a checkpoint with max-sections 1 has a section without one"
-            : $"section {set.Id}: max-sections is 1, there is only the default section"),
+        Change { Op: ContentOp.Set { Id.IsDefault: true } } when !attributes.HasDefaultSection =>
+            Refusal.Invalid("the section has no id; only a checkpoint with max-sections 1 has a section without one"),
+        Change { Op: ContentOp.Set { Id.IsDefault: false } set } when attributes.MaxSections == 1 => OnlyDefault(set.Id),
         Change { Op: ContentOp.Transaction transaction } change => transaction.Changes
             .Select((op, index) => CheckArguments(change with { Op = op }, attributes, rules) is { } bad ? bad with { ErroneousIndex = index } : null)
             .FirstOrDefault(refusal => refusal is not null),
@@ -75,8 +75,14 @@ public static class HandleChecks
 
     private static Refusal? OtherId(SectionId id, CreationAttributes attributes, ProfileRules rules) =>
         rules.RefusesOtherIdBesideDefault && attributes.MaxSections == 1 && !id.IsDefault
-            ? Refusal.Invalid($"section {id}: max-sections is 1, there is only the default section")
+            ? OnlyDefault(id)
             : null;
+
+    private static Refusal OnlyDefault(SectionId id) =>
+        new(AisStatus.InvalidParam, $"section {id}: max-sections is 1, there is only the default section")
+        {
+            Cause = RefusalCause.NamesSection,
+        };
 
     private static Refusal? CheckWrite(ContentOp.Write write, CreationAttributes attributes, ProfileRules rules)
     {

@@ -10,5 +10,7 @@ public sealed record Refusal(AisStatus Status, string Reason, int ErroneousIndex
     /// <summary>For a write that a limit of the checkpoint refuses: the limit that it would need.</summary>
     internal LimitSet? Needed { get; init; }
 
+    internal RefusalCause Cause { get; init; }
+
     public static Refusal Invalid(string reason, int index = -1) => new(AisStatus.InvalidParam, reason, index);
 }

@@ -32,7 +32,7 @@ public sealed partial class SessionState
         else if (reply is ReplicaAgentProtocol.QueryAnswer { Status: AisStatus.NoMemory, Room: { Refused: not null, IsHopeless: false } full })
             Hold(pending, full, now, effects);
         else if (reply.Status != AisStatus.Ok)
-            Finish(pending, reply.Status, reply.Reason, effects, IndexOf(reply));
+            Finish(pending, reply.Status, reply.Reason, effects, IndexOf(reply), cause: ReplicaAgentProtocol.CauseOf(reply));
         else if (!IsHandleOpen(pending))
         {
             GiveBack(reply);
@@ -65,15 +65,16 @@ public sealed partial class SessionState
         {
             if (reply.Status == AisStatus.Ok && pending.Command is Close)
                 RemoveHandle(pending.Handle!, effects);
-            Finish(pending, reply.Status, reason, effects);
+            Finish(pending, reply.Status, reason, effects, cause: (reply as CheckpointProtocol.Refused)?.Cause ?? RefusalCause.None);
         }
 
         AttachMore(now, effects);
     }
 
     /// <summary>The answer to an administration command.</summary>
-    public void Administered(
-        ulong number, AisStatus status, string? reason, Result? body, SessionNow now, List<SessionEffect> effects, int erroneousIndex = -1)
+    internal void Administered(
+        ulong number, AisStatus status, string? reason, Result? body, SessionNow now, List<SessionEffect> effects, int erroneousIndex = -1,
+        RefusalCause cause = RefusalCause.None)
     {
         if (!_asked.Remove(number, out var pending))
             return;
@@ -82,7 +83,7 @@ public sealed partial class SessionState
         else if (body is not null && room.Answers.Reserve(SessionRoom.BytesOf(new Answer(pending.RequestId, status, reason, Body: body))) is { } full)
             Finish(pending, AisStatus.NoMemory, full, effects);
         else
-            Finish(pending, status, reason, effects, erroneousIndex, body);
+            Finish(pending, status, reason, effects, erroneousIndex, body, cause);
     }
 
     /// <summary>A stable update of a tracked checkpoint.</summary>
@@ -300,7 +301,8 @@ public sealed partial class SessionState
     }
 
     private void Finish(
-        PendingRequest pending, AisStatus status, string? reason, List<SessionEffect> effects, int index = -1, Result? body = null)
+        PendingRequest pending, AisStatus status, string? reason, List<SessionEffect> effects, int index = -1, Result? body = null,
+        RefusalCause cause = RefusalCause.None)
     {
         _pending.Remove(pending);
         _asked.Remove(pending.Number);
@@ -311,7 +313,12 @@ public sealed partial class SessionState
             next.RetryAt = 0;
         Release(pending, status, effects);
         var told = status != AisStatus.Unavailable ? status : id.IsRelayed ? AisStatus.TryAgain : rules.Unavailable;
-        effects.Add(new SessionEffect.ToClient(new Answer(pending.RequestId, told, reason, index, body), pending.Call));
+        var answer = new Answer(pending.RequestId, told, reason, index, body)
+        {
+            Cause = cause,
+            StatesCause = _wantsCauses && told != AisStatus.Ok,
+        };
+        effects.Add(new SessionEffect.ToClient(answer, pending.Call));
         if (_isLeaving && !_farewellIsSaid && _pending.Count == 0 && !IsEnded)
             SayFarewell(effects);
     }

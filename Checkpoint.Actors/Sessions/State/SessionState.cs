@@ -47,6 +47,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     private long _lastOrder;
     private long _bytesInFlight;
     private int _iterationIds;
+    private bool _wantsCauses;
     private bool _isLeaving;
     private bool _farewellIsSaid;
     private bool _leavesForGood;
@@ -90,6 +91,7 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
                 Begin(request, now, effects);
                 break;
             case Heartbeat { IsAnswer: false } beat:
+                _wantsCauses |= beat == Heartbeat.WantsCauses;
                 effects.Add(new SessionEffect.ToClient(beat with { IsAnswer = true }));
                 break;
             case Heartbeat or CallTraced { IsSound: true }:
@@ -113,8 +115,14 @@ public sealed partial class SessionState(SessionId id, HostId host, ProfileRules
     public void Refuse(ulong requestId, Refusal refusal, SessionNow now, List<SessionEffect> effects) =>
         Refuse(requestId, refusal, new CallOrigin(CallKind.Refused, now.Monotonic), effects);
 
-    private static void Refuse(ulong requestId, Refusal refusal, CallOrigin call, List<SessionEffect> effects) =>
-        effects.Add(new SessionEffect.ToClient(new Answer(requestId, refusal.Status, refusal.Reason, refusal.ErroneousIndex), call));
+    private void Refuse(ulong requestId, Refusal refusal, CallOrigin call, List<SessionEffect> effects) =>
+        effects.Add(new SessionEffect.ToClient(
+            new Answer(requestId, refusal.Status, refusal.Reason, refusal.ErroneousIndex)
+            {
+                Cause = refusal.Cause,
+                StatesCause = _wantsCauses,
+            },
+            call));
 
     /// <summary>Time has passed.</summary>
     public void Tick(SessionNow now, List<SessionEffect> effects)

@@ -29,7 +29,8 @@ internal closed record ConnectionEffect
     internal sealed record Push(ulong Handle, SessionProtocol.IMessage Change) : ConnectionEffect;
 
     /// <summary>No more changes will come for this handle.</summary>
-    internal sealed record EndOfChanges(ulong Handle, AisStatus Status, string Reason) : ConnectionEffect;
+    internal sealed record EndOfChanges(ulong Handle, AisStatus Status, string Reason, RefusalCause Cause = RefusalCause.None)
+        : ConnectionEffect;
 
     internal sealed record StatusChanged(ConnectionStatus Status, string HostName, string Reason) : ConnectionEffect;
 }

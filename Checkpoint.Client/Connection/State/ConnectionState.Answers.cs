@@ -90,8 +90,8 @@ internal sealed partial class ConnectionState
             case AisStatus.NotExist when command is SessionProtocol.Track:
                 EndTracking(handle, AisStatus.BadHandle, "the checkpoint is gone: nothing will follow", effects);
                 break;
-            case AisStatus.BadHandle when command is SessionProtocol.Track && OwnOpenFlags.IsUnlinked(answer.Reason):
-                EndTracking(handle, answer.Status, answer.Reason!, effects);
+            case AisStatus.BadHandle when command is SessionProtocol.Track && answer.Cause == RefusalCause.Unlinked:
+                EndTracking(handle, answer.Status, answer.Reason ?? "", effects, answer.Cause);
                 break;
             case AisStatus.Library when command is SessionProtocol.Track:
                 EndTracking(handle, answer.Status, $"{HostName} cannot report changes: {answer.Reason}", effects);
@@ -103,10 +103,11 @@ internal sealed partial class ConnectionState
     }
 
     /// <summary>The session still holds the handle, so the application can use it and has to close it.</summary>
-    private void EndTracking(OpenHandle handle, AisStatus status, string reason, List<ConnectionEffect> effects)
+    private void EndTracking(
+        OpenHandle handle, AisStatus status, string reason, List<ConnectionEffect> effects, RefusalCause cause = RefusalCause.None)
     {
         StopTracking(handle.Id);
-        effects.Add(new ConnectionEffect.EndOfChanges(handle.Id, status, reason));
+        effects.Add(new ConnectionEffect.EndOfChanges(handle.Id, status, reason, cause));
     }
 
     /// <summary>Only now: what changes from here on is told, so reading after a gap misses nothing.</summary>

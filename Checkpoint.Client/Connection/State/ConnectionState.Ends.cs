@@ -16,7 +16,7 @@ internal sealed partial class ConnectionState
             else if (pending.Call is { ChangesNothing: true, Generation: 0, IsAnswered: false } question)
                 AskAgain(question);
             else if (pending.Call is { } call)
-                Executed(call, Refusal(AisStatus.Timeout, $"{why}; it may have been done"));
+                Executed(call, Refusal(AisStatus.Timeout, why + Doubt));
         _pending.Clear();
         _toGiveBackAgain.Clear();
 
@@ -50,7 +50,7 @@ internal sealed partial class ConnectionState
     private void EndCalls(string why)
     {
         foreach (var call in _pending.Values.Select(pending => pending.Call).OfType<Call>())
-            End(call, call.ChangesNothing ? Refusal(AisStatus.BadHandle, why) : Refusal(AisStatus.Timeout, $"{why}; it may have been done"));
+            End(call, call.ChangesNothing ? Refusal(AisStatus.BadHandle, why) : Refusal(AisStatus.Timeout, why + Doubt));
         foreach (var call in _toAskAgain.Concat(_ready))
             End(call, Refusal(ClosedStatus, why));
     }
@@ -64,7 +64,7 @@ internal sealed partial class ConnectionState
 
     private void Expire(Call call) => End(call, call.SentIn == 0
         ? Refusal(_refusal == AisStatus.Version ? _refusal : AisStatus.TryAgain, $"it was not sent before its deadline: {WhyNotSent(call)}")
-        : Refusal(AisStatus.Timeout, "no answer before the deadline; it may have been done"));
+        : Refusal(AisStatus.Timeout, "no answer before the deadline" + Doubt));
 
     private string WhyNotSent(Call call) =>
         _phase != Phase.Connected ? $"not connected, {_whyNotConnected}"

@@ -14,6 +14,9 @@ namespace Checkpoint.Client.Connection;
 /// </summary>
 internal sealed partial class ConnectionState(ConnectionTimes times, int waitingCallsMax)
 {
+    /// <summary>Ends the reason of a TIMEOUT. The command line leaves it out for a command that only reads.</summary>
+    public const string Doubt = "; it may have been done";
+
     private const string NoAnswer = "no contact point has answered";
 
     private const int OwnRequestsMax = 4;
@@ -133,6 +136,7 @@ internal sealed partial class ConnectionState(ConnectionTimes times, int waiting
         Generation++;
         _protocolDueAt = welcome.Session.IsOfLastRelease ? now : null;
         SendFence(effects);
+        effects.Add(new ConnectionEffect.Send(SessionProtocol.Heartbeat.WantsCauses));
         if (times.EndsWhenSilent)
             effects.Add(new ConnectionEffect.Send(SessionProtocol.Heartbeat.EndWhenSilent));
         effects.Add(new ConnectionEffect.StatusChanged(ConnectionStatus.Connected, welcome.HostName, $"session {welcome.Session} on {welcome.Host}, {way}"));

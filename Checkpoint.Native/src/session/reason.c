@@ -14,14 +14,7 @@
 static bool is_about_host(uint16_t status)
 {
     return status == SA_AIS_ERR_TRY_AGAIN || status == SA_AIS_ERR_UNAVAILABLE || status == SA_AIS_ERR_TIMEOUT
-        || status == SA_AIS_ERR_NO_RESOURCES || status == SA_AIS_ERR_NO_MEMORY;
-}
-
-/* ACCESS also means that a handle was not opened for the call, which needs no words. */
-static bool is_about_move(const char *text)
-{
-    static const char prefix[] = "moved to another site:";
-    return strncmp(text, prefix, sizeof prefix - 1) == 0;
+        || status == SA_AIS_ERR_NO_RESOURCES || status == SA_AIS_ERR_NO_MEMORY || status == SA_AIS_ERR_ACCESS;
 }
 
 /* As one line that does nothing to a terminal. Without a text the old one stays. */
@@ -64,13 +57,11 @@ void reason_note(struct client *client, uint8_t type, struct wire_reader reader)
     if (!is_farewell)
         wire_u64(&reader);
     uint16_t status = wire_u16(&reader);
-    if (!is_farewell && !is_about_host(status) && status != SA_AIS_ERR_ACCESS)
+    if (!is_farewell && !is_about_host(status))
         return;
     struct reason next = {.text = "no reason is given", .status = status};
     if (is_farewell || wire_bool(&reader))
         read_text(&reader, next.text);
-    if (!is_farewell && status == SA_AIS_ERR_ACCESS && !is_about_move(next.text))
-        return;
     bool has_left = is_farewell && status == SA_AIS_ERR_UNAVAILABLE && client->link == LINK_UP;
     keep(client, next, has_left);
 }

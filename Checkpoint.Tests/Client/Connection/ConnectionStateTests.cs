@@ -310,6 +310,7 @@ public sealed class ConnectionStateTests
     public void Beats()
     {
         _script.Welcome();
+        Assert.Equal(1, _script.TakeBeats()); // It asks for causes.
         _script.Pass(0.05);
         Assert.Equal(1, _script.TakeBeats());
 

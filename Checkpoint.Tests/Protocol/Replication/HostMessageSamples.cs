@@ -58,6 +58,16 @@ internal static class HostMessageSamples
             WantsSequence = true,
         }),
         ("v11-change-answer", new ChangeAnswer(7, 21, false, ContentResult.Ok) { Sequence = 12 }),
+        ("v12-change-answer", new ChangeAnswer(7, 21, false, new(AisStatus.Access, "r") { Cause = RefusalCause.TermEnded })
+        {
+            StatesCause = true,
+        }),
+        ("v12-query-answer", new QueryAnswer(7, 21, false, new QueryResult.Refused(AisStatus.Busy, "r")) { StatesCause = true }),
+        ("v12-control-answer", new ControlAnswer(7, 21, false, AisStatus.NoMemory, "r")
+        {
+            Cause = RefusalCause.MemoryFull,
+            StatesCause = true,
+        }),
         ("v9-change", new Change(7, One, 3, 21, Session, 44, 2, 9_000, default, new ContentOp.DeleteSection(new("a"))) { Window = new(43, 40) }),
         ("v9-raised-state", new FillStart(7, One, 3, 2, 13, State with { Level = SaveLevel.Fsync, Raised = new(5, 6, 7, 8) }, [A, B], false)),
         ("v6-member-offer", new MemberOffer(7, new([3, 4], [new(1, new("a", "", 2), 3, B, 0, 3), new(5, new("r", "::", 2), 3, null, 9, 3, 4)]), 3)),

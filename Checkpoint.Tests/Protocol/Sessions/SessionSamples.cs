@@ -44,6 +44,8 @@ internal static class SessionSamples
         ("request-CatchUp", new Request(4, 5, new CatchUp(3))),
         ("answer-Committed", new Answer(1, AisStatus.Ok, Body: new Committed(12, Section))),
         ("answer-CatchUpTo", new Answer(4, AisStatus.Ok, Body: new CatchUpTo(12, IsUnlinked: true))),
+        ("heartbeat-wants-causes", Heartbeat.WantsCauses),
+        ("refusal", new Answer(2, AisStatus.NotExist, "r", 3) { Cause = RefusalCause.NoActiveReplica, StatesCause = true }),
     ];
 
     public static string Named(string kind, object message) => message switch

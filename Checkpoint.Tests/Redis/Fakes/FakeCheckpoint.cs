@@ -136,9 +136,9 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
     {
         using var reader = new SectionReader(_table, lookup.Elements, pending: null) { Facts = new() };
         reader.Step(long.MaxValue);
-        return reader.Result is QueryResult.Read read
-            ? Ok(new Data(read.Data))
-            : new(0, reader.Read.Status, reader.Read.Reason, reader.Read.ErroneousIndex);
+        return reader.Result is QueryResult.Refused refused
+            ? new(0, refused.Status, refused.Reason, refused.ErroneousIndex) { Cause = refused.Cause }
+            : Ok(new Data(((QueryResult.Read)reader.Result).Data));
     }
 
     private Answer ExpireAndCommit(ContentOp.Transaction transaction)
@@ -162,6 +162,6 @@ internal sealed class FakeCheckpoint(CreationAttributes attributes, TimeProvider
             });
         }
 
-        return new(0, verdict.Result.Status, verdict.Result.Reason, verdict.Result.ErroneousIndex);
+        return new(0, verdict.Result.Status, verdict.Result.Reason, verdict.Result.ErroneousIndex) { Cause = verdict.Result.Cause };
     }
 }

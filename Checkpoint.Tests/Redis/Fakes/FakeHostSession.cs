@@ -56,7 +56,8 @@ internal sealed class FakeHostSession(FakeRedisHost host, FakeContent content) :
         _open?.Checkpoint.Tracked -= Tracker;
     }
 
-    private static Answer AnswerOf(Refusal refusal) => new(0, refusal.Status, refusal.Reason, refusal.ErroneousIndex);
+    private static Answer AnswerOf(Refusal refusal) =>
+        new(0, refusal.Status, refusal.Reason, refusal.ErroneousIndex) { Cause = refusal.Cause };
 
     private async Task<Answer> CallAsync(Command command, TimeSpan timeout)
     {

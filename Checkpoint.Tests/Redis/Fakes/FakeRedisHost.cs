@@ -39,6 +39,8 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
 
     public string CommitFailureReason { get; set; } = "this host is out of memory";
 
+    public RefusalCause CommitFailureCause { get; set; } = RefusalCause.MemoryFull;
+
     /// <summary>A commit with more data is refused, as by hosts whose memory is full.</summary>
     public long CommitMaxBytes { get; set; } = long.MaxValue;
 
@@ -162,6 +164,6 @@ internal sealed class FakeRedisHost(FakeContent content, long inFlightMaxBytes) 
         Commits.Enqueue((ContentOp.Transaction)change.Op);
         await delay;
         StaleSections.Clear();
-        return failure is { } status ? new(0, status, CommitFailureReason) : checkpoint.Execute(change);
+        return failure is { } status ? new(0, status, CommitFailureReason) { Cause = CommitFailureCause } : checkpoint.Execute(change);
     }
 }

@@ -21,6 +21,8 @@ public sealed class CheckpointException : Exception
     /// <value>The first bad element of a vector read or write, or -1.</value>
     public int ErroneousIndex { get; }
 
+    internal RefusalCause Cause { get; init; }
+
     /// <summary>What to do now, for whoever finds the message in a log; null where the reason says it.</summary>
     private static string? Next(AisStatus status) => status switch
     {

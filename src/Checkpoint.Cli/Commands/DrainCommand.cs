@@ -64,7 +64,7 @@ public static class DrainCommand
         }
         catch (CheckpointException unsafeNow) when (unsafeNow.Status == AisStatus.BadOperation)
         {
-            var isJournal = unsafeNow.Reason.StartsWith(Alarm.NoViewText, StringComparison.Ordinal);
+            var isJournal = unsafeNow.Cause == RefusalCause.NoView;
             if (!isSure)
             {
                 throw new CliFailure(

@@ -43,10 +43,6 @@ public static class UpgradeCommand
         {
             await link.CallAsync(client => client.Calls.CallAsync(new Upgrade(isForced), cancel), cancel);
         }
-        catch (CheckpointException slow) when (slow.Reason.StartsWith(Alarm.SlowHostText, StringComparison.Ordinal))
-        {
-            throw CliFailure.Refused(slow.Status, $"nothing was done: {slow.Reason}", "repair the link, or restart the hosts in turn with one of these settings");
-        }
         catch (CheckpointException late) when (late.Status == AisStatus.Timeout)
         {
             const string Advice = "repeat this command until it succeeds, and do not stop all hosts before that. "

@@ -274,7 +274,7 @@ public sealed class HostLink : IAsyncDisposable
             ? null
             : new CliFailure(
                 ExitCode.Unreachable,
-                $"{_place.Name}: {_client.Calls.Trouble.Why}; what was on its way may have been done",
+                $"{_place.Name}: {_client.Calls.Trouble.Why}{CliFailure.Doubt}",
                 "another host of the cluster may still serve: 'checkpoint status --socket PATH', or '--host HOST:PORT'");
     }
 

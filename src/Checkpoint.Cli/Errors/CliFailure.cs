@@ -1,3 +1,5 @@
+using Checkpoint.Client.Connection;
+
 namespace Checkpoint.Cli;
 
 /// <summary>A command cannot go on, for a reason that its user can understand and act upon. Never shown with a stack trace.</summary>
@@ -7,6 +9,9 @@ namespace Checkpoint.Cli;
 /// <param name="status">The service's answer, when it was one.</param>
 public sealed class CliFailure(int exitCode, string message, string? next = null, AisStatus? status = null) : Exception(message)
 {
+    /// <summary>Ends the message when the connection has ended.</summary>
+    internal const string Doubt = "; what was on its way may have been done";
+
     public int ExitCode { get; } = exitCode;
 
     public string? Next { get; } = next;
@@ -23,7 +28,7 @@ public sealed class CliFailure(int exitCode, string message, string? next = null
     /// <summary>The same for a command that only reads, which leaves no doubt about what was done.</summary>
     public CliFailure OfRead() => new(
         ExitCode,
-        string.Join("; ", Message.Split("; ").Where(part => !part.EndsWith("may have been done", StringComparison.Ordinal))),
+        Message.Replace(ConnectionState.Doubt, "", StringComparison.Ordinal).Replace(Doubt, "", StringComparison.Ordinal),
         Next == StatusText.Advice(AisStatus.Timeout)
             ? "nothing was changed: repeat it, or give more time with --timeout. 'checkpoint status' shows what the host waits for"
             : Next,

@@ -8,9 +8,6 @@ internal sealed record Term(SectionId Leadership, long Fencing)
     /// <summary>Begins the reason of the ACCESS that a write of an ended term gets.</summary>
     public const string RefusalPrefix = "the term has ended:";
 
-    public static bool IsRefusal(CheckpointException refusal) =>
-        refusal.Status == AisStatus.Access && refusal.Reason.StartsWith(RefusalPrefix, StringComparison.Ordinal);
-
     public static Term Read(ref WireReader from) => new(from.Section(), from.I64());
 
     public void Write(WireWriter to)

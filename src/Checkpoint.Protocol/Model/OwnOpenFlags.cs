@@ -26,11 +26,6 @@ internal static class OwnOpenFlags
 
     public const OpenFlags All = RaisesRetention | KeepsImport | FollowsName | Imports;
 
-    private const string UnlinkedSuffix = "was unlinked, and this handle follows its name";
-
     /// <summary>The reason of that BAD_HANDLE for a handle with <see cref="FollowsName"/>. Nothing was applied.</summary>
-    public static string UnlinkedReason(CheckpointName name) => $"{name} {UnlinkedSuffix}";
-
-    /// <summary>Only the reason tells an unlinked checkpoint from one that was lost.</summary>
-    public static bool IsUnlinked(string? reason) => reason?.EndsWith(UnlinkedSuffix, StringComparison.Ordinal) == true;
+    public static string UnlinkedReason(CheckpointName name) => $"{name} was unlinked, and this handle follows its name";
 }

@@ -267,6 +267,9 @@ public closed record HostMessage(long View)
     {
         /// <summary>Of the update that the change became, if it has asked for that; else 0.</summary>
         internal long Sequence { get; init; }
+
+        /// <summary>The cause of the refusal is encoded. This needs <see cref="ProtocolFor.RefusalCauses"/>.</summary>
+        internal bool StatesCause { get; init; }
     }
 
     /// <summary>What became of changes that were sent to the receiver, and have no answer? Answered by <see cref="Fates"/>.</summary>
@@ -278,13 +281,23 @@ public closed record HostMessage(long View)
     /// <param name="Remaining">Nanoseconds until the deadline as it is sent, not negative; <see cref="AisTime.End"/> is without limit.</param>
     public sealed record Query(long View, IncarnationId Incarnation, ulong Id, long Remaining, QueryBody Body) : InStartedView(View);
 
-    public sealed record QueryAnswer(long View, ulong Id, bool WasMoved, QueryResult Result) : InStartedView(View);
+    public sealed record QueryAnswer(long View, ulong Id, bool WasMoved, QueryResult Result) : InStartedView(View)
+    {
+        /// <inheritdoc cref="ChangeAnswer.StatesCause"/>
+        internal bool StatesCause { get; init; }
+    }
 
     /// <summary>A change of existence, to the orderer's host (a creation: to the creator's). Idempotent; repeated until answered by <see cref="ControlAnswer"/>.</summary>
     /// <param name="Remaining">As in <see cref="Query"/>.</param>
     public sealed record Control(long View, IncarnationId Incarnation, ulong Id, long Remaining, ControlBody Body) : InStartedView(View);
 
-    public sealed record ControlAnswer(long View, ulong Id, bool WasMoved, AisStatus Status, string? Reason) : InStartedView(View);
+    public sealed record ControlAnswer(long View, ulong Id, bool WasMoved, AisStatus Status, string? Reason) : InStartedView(View)
+    {
+        internal RefusalCause Cause { get; init; }
+
+        /// <inheritdoc cref="ChangeAnswer.StatesCause"/>
+        internal bool StatesCause { get; init; }
+    }
 
     // ---- entities ----
 
@@ -399,7 +412,10 @@ public abstract record QueryBody
 /// <summary>What came of a read. A refusal of any query is a <see cref="Refused"/>.</summary>
 public abstract record QueryResult
 {
-    public sealed record Refused(AisStatus Status, string? Reason, int ErroneousIndex = -1) : QueryResult;
+    public sealed record Refused(AisStatus Status, string? Reason, int ErroneousIndex = -1) : QueryResult
+    {
+        internal RefusalCause Cause { get; init; }
+    }
 
     public sealed record Read(IReadOnlyList<ReadOnlyMemory<byte>> Data) : QueryResult;
 

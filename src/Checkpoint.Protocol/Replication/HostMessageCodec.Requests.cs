@@ -14,6 +14,7 @@ public static partial class HostMessageCodec
 
     private const byte WasMovedBit = 1;
     private const byte SequenceBit = 2;
+    private const byte CauseBit = 4;
 
     private static bool WriteRequest(WireWriter to, HostMessage message)
     {
@@ -39,7 +40,7 @@ public static partial class HostMessageCodec
                 return true;
             case ChangeAnswer answer:
                 to.U64(answer.Id);
-                to.U8((byte)((answer.WasMoved ? WasMovedBit : 0) | (answer.Sequence == 0 ? 0 : SequenceBit)));
+                WriteFlags(to, answer.WasMoved, answer.StatesCause ? answer.Result.Cause : null, hasSequence: answer.Sequence != 0);
                 if (answer.Sequence != 0)
                     to.I64(answer.Sequence);
                 to.Result(answer.Result);
@@ -62,7 +63,7 @@ public static partial class HostMessageCodec
                 return true;
             case QueryAnswer answer:
                 to.U64(answer.Id);
-                to.Bool(answer.WasMoved);
+                WriteFlags(to, answer.WasMoved, answer is { StatesCause: true, Result: QueryResult.Refused no } ? no.Cause : null);
                 QueryCodec.Write(to, answer.Result);
                 return true;
             case Control control:
@@ -73,7 +74,7 @@ public static partial class HostMessageCodec
                 return true;
             case ControlAnswer answer:
                 to.U64(answer.Id);
-                to.Bool(answer.WasMoved);
+                WriteFlags(to, answer.WasMoved, answer.StatesCause ? answer.Cause : null);
                 to.I32((int)answer.Status);
                 to.OptionalText(answer.Reason);
                 return true;
@@ -93,9 +94,9 @@ public static partial class HostMessageCodec
         Kind.Inquire => new Inquire(view, from.List(48, static (ref from) => ReadKey(ref from))),
         Kind.Fates => new Fates(view, from.List(9, static (ref from) => new ChangeFate(from.U64(), ReadFate(ref from)))),
         Kind.Query => new Query(view, from.Incarnation(), from.U64(), ReadRemaining(ref from), QueryCodec.ReadBody(ref from)),
-        Kind.QueryAnswer => new QueryAnswer(view, from.U64(), from.Bool(), QueryCodec.ReadResult(ref from)),
+        Kind.QueryAnswer => ReadQueryAnswer(view, ref from),
         Kind.Control => new Control(view, from.Incarnation(), from.U64(), ReadRemaining(ref from), ControlCodec.Read(ref from)),
-        Kind.ControlAnswer => new ControlAnswer(view, from.U64(), from.Bool(), from.Status(), from.OptionalText()),
+        Kind.ControlAnswer => ReadControlAnswer(view, ref from),
         Kind.Letter => new Letter(view, from.Text(), from.Bytes()),
         _ => null,
     };
@@ -108,15 +109,57 @@ public static partial class HostMessageCodec
         | (change.FollowsName ? FollowsNameBit : 0)
         | (change.WantsSequence ? WantsSequenceBit : 0));
 
+    /// <param name="cause">It follows the flags, unless it is null.</param>
+    private static void WriteFlags(WireWriter to, bool wasMoved, RefusalCause? cause, bool hasSequence = false)
+    {
+        to.U8((byte)((wasMoved ? WasMovedBit : 0) | (hasSequence ? SequenceBit : 0) | (cause is null ? 0 : CauseBit)));
+        if (cause is not null)
+            to.U8((byte)cause);
+    }
+
+    private static (byte Flags, RefusalCause? Cause) ReadFlags(ref WireReader from, byte known = WasMovedBit | CauseBit)
+    {
+        var flags = from.U8();
+        if ((flags & ~known) != 0)
+            throw new WireFormatException($"{flags} has a bit that is no flag of an answer");
+        return (flags, (flags & CauseBit) == 0 ? null : (RefusalCause)from.U8());
+    }
+
     private static ChangeAnswer ReadChangeAnswer(long view, ref WireReader from)
     {
-        var (id, flags) = (from.U64(), from.U8());
-        if (flags > (WasMovedBit | SequenceBit))
-            throw new WireFormatException($"{flags} has a bit that is no flag of an answer");
+        var id = from.U64();
+        var (flags, stated) = ReadFlags(ref from, known: WasMovedBit | SequenceBit | CauseBit);
         var sequence = (flags & SequenceBit) == 0 ? 0 : from.I64();
         if ((flags & SequenceBit) != 0 && sequence <= 0)
             throw new WireFormatException($"{sequence} is no sequence of an update");
-        return new ChangeAnswer(view, id, (flags & WasMovedBit) != 0, from.Result()) { Sequence = sequence };
+        var result = from.Result();
+        if ((stated ?? RefusalSentences.CauseOf(result.Status, result.Reason)) is not RefusalCause.None and var cause)
+            result = result with { Cause = cause };
+        return new(view, id, (flags & WasMovedBit) != 0, result) { Sequence = sequence, StatesCause = stated is not null };
+    }
+
+    private static QueryAnswer ReadQueryAnswer(long view, ref WireReader from)
+    {
+        var id = from.U64();
+        var (flags, stated) = ReadFlags(ref from);
+        var result = QueryCodec.ReadResult(ref from);
+        if (result is QueryResult.Refused refused)
+            result = refused with { Cause = stated ?? RefusalSentences.CauseOf(refused.Status, refused.Reason) };
+        else if (stated is not null)
+            throw new WireFormatException("an answer has a cause, and is no refusal");
+        return new(view, id, (flags & WasMovedBit) != 0, result) { StatesCause = stated is not null };
+    }
+
+    private static ControlAnswer ReadControlAnswer(long view, ref WireReader from)
+    {
+        var id = from.U64();
+        var (flags, stated) = ReadFlags(ref from);
+        var (status, reason) = (from.Status(), from.OptionalText());
+        return new(view, id, (flags & WasMovedBit) != 0, status, reason)
+        {
+            Cause = stated ?? RefusalSentences.CauseOf(status, reason),
+            StatesCause = stated is not null,
+        };
     }
 
     private static Change ReadChange(long view, ref WireReader from)

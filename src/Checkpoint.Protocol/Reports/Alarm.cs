@@ -69,9 +69,6 @@ public sealed record Alarm(string Kind, string What, string Advice, IReadOnlyLis
     /// <summary>A host slows the cluster and stays, or it has left for that reason. The host that reports it serves.</summary>
     public const string HostSlow = "host-slow";
 
-    /// <summary>Why an upgrade is refused while a link is slow.</summary>
-    public const string SlowHostText = "with the new protocol a slow host would leave";
-
     /// <summary>A host waits outside the view until its links and its store are healthy.</summary>
     public const string Probation = "probation";
 

@@ -11,7 +11,7 @@ namespace Checkpoint.Protocol;
 /// <param name="At">It orders the records of one peer. A move has taken the checkpoints along that existed then.</param>
 internal sealed record MoveRecord(Guid Peer, NamePattern Names, string? Mirror, long At)
 {
-    /// <summary>A refusal begins with these words. The C library prints a reason of ACCESS only if it has them.</summary>
+    /// <summary>A refusal begins with these words. The C library of 0.10 prints a reason of ACCESS only if it has them.</summary>
     public const string RefusalPrefix = "moved to another site:";
 
     private const int SectionBytesMax = 512;

@@ -23,6 +23,7 @@ public static class SessionCodec
     private const byte ProgramEndedTag = 12;
     private const byte ProgramsMovingTag = 13;
     private const byte OwnChangedTag = 14;
+    private const byte RefusalTag = 15;
 
     private const byte KnowsOtherHostsFlag = 1;
     private const byte RelayFlag = 2;
@@ -92,6 +93,10 @@ public static class SessionCodec
                 to.I64(request.Budget);
                 CommandCodec.Write(to, request.Command);
                 break;
+            case SessionProtocol.Answer { StatesCause: true } refusal:
+                BeginAnswer(to, refusal.Id, refusal.Status, refusal.Reason, refusal.ErroneousIndex, RefusalTag);
+                to.U8((byte)refusal.Cause);
+                break;
             case SessionProtocol.Answer answer:
                 WriteAnswer(to, answer);
                 break;
@@ -146,8 +151,7 @@ public static class SessionCodec
             FarewellTag => new SessionProtocol.Farewell(ReadStatus(ref from), from.Text()),
             HeartbeatTag => new SessionProtocol.Heartbeat(from.U64(), from.Bool()),
             RequestTag => new SessionProtocol.Request(from.U64(), from.I64(), CommandCodec.Read(ref from)),
-            AnswerTag => new SessionProtocol.Answer(
-                from.U64(), ReadStatus(ref from), from.OptionalText(), from.I32(), ResultCodec.Read(ref from)),
+            AnswerTag or RefusalTag => ReadAnswer(ref from, statesCause: tag == RefusalTag),
             ChangedTag or OwnChangedTag =>
                 new SessionProtocol.Changed(from.U64(), from.I64(), SectionCodec.ReadChanges(ref from)) { IsOwn = tag == OwnChangedTag },
             GapTag => new SessionProtocol.Gap(from.U64(), from.I64()),
@@ -253,6 +257,14 @@ public static class SessionCodec
         }
     }
 
+    private static SessionProtocol.Answer ReadAnswer(ref WireReader from, bool statesCause)
+    {
+        var (id, status, reason, index) = (from.U64(), ReadStatus(ref from), from.OptionalText(), from.I32());
+        return statesCause
+            ? new(id, status, reason, index) { Cause = (RefusalCause)from.U8(), StatesCause = true }
+            : new(id, status, reason, index, ResultCodec.Read(ref from)) { Cause = RefusalSentences.CauseOf(status, reason) };
+    }
+
     private static SessionProtocol.Hello ReadHello(ref WireReader from)
     {
         var version = from.U16();
@@ -303,9 +315,10 @@ public static class SessionCodec
         ResultCodec.Write(to, answer.Body);
     }
 
-    private static void BeginAnswer(WireWriter to, ulong requestId, AisStatus status, string? reason, int erroneousIndex)
+    private static void BeginAnswer(
+        WireWriter to, ulong requestId, AisStatus status, string? reason, int erroneousIndex, byte tag = AnswerTag)
     {
-        to.U8(AnswerTag);
+        to.U8(tag);
         to.U64(requestId);
         to.U16((ushort)status);
         to.OptionalText(reason);

@@ -100,6 +100,9 @@ public static class SessionProtocol
         /// <summary>From a relay's control session: the relay stops cleanly.</summary>
         public static readonly Heartbeat RelayStops = new(long.MaxValue - 2, false);
 
+        /// <summary>Asks the host to state the cause of each refusal. A host of 0.10 only answers it, like any heartbeat.</summary>
+        internal static readonly Heartbeat WantsCauses = new(long.MaxValue - 3, false);
+
         /// <summary>
         /// R3: the number is the key of abandoned sessions. The answer comes when every host has ended them, and none of their updates can
         /// still be ordered.
@@ -113,7 +116,19 @@ public static class SessionProtocol
 
     /// <param name="ErroneousIndex">First bad element of a vector, or -1.</param>
     /// <param name="Body">Null unless the command has a result; present only when <paramref name="Status"/> is Ok.</param>
-    public sealed record Answer(ulong Id, AisStatus Status, string? Reason = null, int ErroneousIndex = -1, Result? Body = null) : IMessage;
+    public sealed record Answer(ulong Id, AisStatus Status, string? Reason = null, int ErroneousIndex = -1, Result? Body = null) : IMessage
+    {
+        // Two bytes leave room for the cause, so that a success takes no more memory for it.
+        private readonly ushort _status = (ushort)Status;
+
+        /// <summary>What callers branch on.</summary>
+        public AisStatus Status { get => (AisStatus)_status; init => _status = (ushort)value; }
+
+        internal RefusalCause Cause { get; init; }
+
+        /// <summary>The cause is encoded. Only for a refusal, and only after <see cref="Heartbeat.WantsCauses"/>.</summary>
+        internal bool StatesCause { get; init; }
+    }
 
     /// <summary>A tracked checkpoint changed: one stable update. In order, without gaps, else a <see cref="Gap"/> stands in between.</summary>
     /// <param name="Position">The update's sequence in the checkpoint's one order.</param>

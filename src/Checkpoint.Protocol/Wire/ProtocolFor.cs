@@ -6,4 +6,6 @@ namespace Checkpoint.Protocol;
 /// </summary>
 public static class ProtocolFor
 {
+    /// <summary>The <see cref="RefusalCause"/> in the answers between hosts.</summary>
+    internal const int RefusalCauses = 12;
 }

@@ -1,9 +1,7 @@
-using System.Text.RegularExpressions;
-
 namespace Checkpoint.Redis;
 
 /// <summary>A call that the host has refused, or whose outcome is unknown.</summary>
-internal sealed partial class HostException(AisStatus status, Reply.Error error) : ReplyException(error)
+internal sealed class HostException(AisStatus status, Reply.Error error) : ReplyException(error)
 {
     public AisStatus Status => status;
 
@@ -17,7 +15,7 @@ internal sealed partial class HostException(AisStatus status, Reply.Error error)
     public static HostException Of(SessionProtocol.Answer answer, bool isChange)
     {
         var failure = WithReasonOf(answer, isChange);
-        if (answer.Reason?.StartsWith("section ", StringComparison.Ordinal) != true)
+        if (answer.Cause != RefusalCause.NamesSection)
             return failure;
         var logged = $"the checkpoint has refused one of its keys ({answer.Status}), and the client has got the reason";
         return new(failure.Status, failure.Reply with { LoggedText = logged }) { IsUnknown = failure.IsUnknown };
@@ -31,7 +29,7 @@ internal sealed partial class HostException(AisStatus status, Reply.Error error)
 
         // A host answers UNAVAILABLE only to a call that it has not begun.
         AisStatus.Unavailable => new(answer.Status, new($"TRYAGAIN {answer.Reason}", ErrorKind.TryAgain)),
-        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OfShortage(answer.Reason ?? ""),
+        AisStatus.NoMemory or AisStatus.NoResources or AisStatus.NoSpace => OfShortage(answer),
         // A checkpoint that a C or .NET program has created has its own limits on keys and values.
         AisStatus.InvalidParam when isChange => Refused(answer.Status, $"{LimitException.Prefix} {answer.Reason}"),
         // A promotion has moved the database. Redis answers so after it has been made a replica.
@@ -39,15 +37,10 @@ internal sealed partial class HostException(AisStatus status, Reply.Error error)
         _ => Refused(answer.Status, $"ERR {answer.Reason}"),
     };
 
-    /// <summary>A full memory, a failing disk and other limits have the same status, so only the reason tells them apart.</summary>
-    private static HostException OfShortage(string reason)
+    private static HostException OfShortage(SessionProtocol.Answer answer) => answer.Cause switch
     {
-        if (FullMemory().IsMatch(reason))
-            return OutOfMemory(reason);
-        var prefix = reason.StartsWith("the store of ", StringComparison.Ordinal) ? "MISCONF" : LimitException.Prefix;
-        return Refused(AisStatus.NoResources, $"{prefix} {reason}");
-    }
-
-    [GeneratedRegex(@"is out of memory|is at its memory limit|holds \d+ bytes and its limit|takes \d+ more bytes")]
-    private static partial Regex FullMemory();
+        RefusalCause.MemoryFull => OutOfMemory(answer.Reason),
+        RefusalCause.StoreFailing => Refused(AisStatus.NoResources, $"MISCONF {answer.Reason}"),
+        _ => Refused(AisStatus.NoResources, $"{LimitException.Prefix} {answer.Reason}"),
+    };
 }
