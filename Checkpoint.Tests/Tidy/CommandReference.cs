@@ -50,7 +50,7 @@ internal static class CommandReference
     {
         if (command.Subcommands.Count > 0)
             return command.Subcommands.SelectMany(below => LinesOf(below, $"{name} {below.Name}"));
-        var options = command.Options.Where(option => option is not (HelpOption or { Hidden: true })).Select(UsageOf);
+        var options = command.Options.Where(option => option is not HelpOption).Select(UsageOf);
         string[] words = [name, .. options, .. command.Arguments.Select(UsageOf)];
         return [$"- `{string.Join(' ', words)}`: {command.Description}."];
     }

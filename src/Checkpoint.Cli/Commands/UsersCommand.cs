@@ -64,9 +64,7 @@ public static class UsersCommand
         var checkpoint = new Argument<string>("CHECKPOINT") { Description = "A checkpoint that a user may write" };
         var size = new Argument<string>("SIZE") { Description = "Such as 256MiB, or 'none'" };
         var cache = new Option<bool>("--cache") { Description = "At the limit, evict the keys that were written longest ago" };
-
-        // It has no effect, but the manual of 0.10 lists it.
-        var force = new Option<bool>("--force") { Hidden = true };
+        var force = new Option<bool>("--force") { Description = "Has no effect; accepted for scripts written for 0.10" };
         var command = new Command("limit", "Limit the memory of a database, or make it a cache") { file, checkpoint, size, cache, force };
         tree.SetAction(command, (invocation, parsed, _) =>
         {
