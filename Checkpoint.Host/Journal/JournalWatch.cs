@@ -14,7 +14,8 @@ internal static class JournalWatch
     public static async Task RunAsync(ActorSystem system, Func<Task<Alarm?>> check, IActorRef agent, TimeProvider clock)
     {
         var log = Akka.Event.Logging.GetLogger(system, typeof(JournalWatch));
-        for (Alarm? last = null; ; await Task.WhenAny(Task.Delay(Interval, clock), system.WhenTerminated))
+        Alarm? last = null;
+        while (true)
         {
             var alarm = await CheckAsync(check);
             if (system.WhenTerminated.IsCompleted || CoordinatedShutdown.Get(system).ShutdownReason is not null)
@@ -26,6 +27,7 @@ internal static class JournalWatch
             else if (alarm is null && last is not null)
                 log.Info("the journal is healthy again");
             last = alarm;
+            await system.WhenTerminated.WaitAsync(Interval, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -57,7 +57,7 @@ internal sealed class RedisEndpoint : IDisposable
         node.System.Log.Info("Redis clients are served at {0}://{1}", _options.Tls is null ? "redis" : "rediss", _socket.LocalEndPoint);
         CoordinatedShutdown.Get(node.System).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "stop-redis", async () =>
         {
-            await Task.WhenAny(server.StopAsync(), Task.Delay(StopPatience, node.Services.Clock));
+            await server.StopAsync().WaitAsync(StopPatience, node.Services.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return Akka.Done.Instance;
         });
         return server;

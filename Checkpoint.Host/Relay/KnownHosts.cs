@@ -93,7 +93,8 @@ internal sealed class KnownHosts(HostConnector connector, RelayHello relay, OldS
         lock (_gate)
             told = [.. Connected];
         Notify(Heartbeat.RelayStops);
-        await Task.WhenAny(Task.WhenAll(told.Select(entry => entry.KnowsOfStop.Task)), Task.Delay(StopPatience, clock));
+        var allKnow = Task.WhenAll(told.Select(entry => entry.KnowsOfStop.Task));
+        await allKnow.WaitAsync(StopPatience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return [.. told.Where(entry => !entry.KnowsOfStop.Task.IsCompleted).Select(entry => entry.Address)];
     }
 

@@ -174,7 +174,7 @@ public sealed class ServeSpecs : IDisposable
         {
             await using var serve = Serve("--redis", "--data", _home.PathOf("data"));
             var line = await serve.Out.ReadLineAsync().WaitAsync(HostUnderTest.Patience);
-            var address = new Uri(JsonDocument.Parse(line!).RootElement.GetProperty("redis").GetString()!);
+            var address = new Uri(JsonElement.Parse(line!).GetProperty("redis").GetString()!);
             using var client = await RespClient.ConnectAsync(address.Port, (first ??= address.UserInfo).Split(':'));
             Assert.Equal((first, start), (address.UserInfo, (await client.CallAsync("INCR", "starts")).Number));
             Signals.Send(serve.Pid, Signal.Term);

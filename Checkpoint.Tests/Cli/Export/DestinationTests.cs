@@ -49,7 +49,7 @@ public sealed class DestinationTests(ExportHost host) : IAsyncLifetime
 
         var json = await host.OkAsync("export", path, "--json");
         Assert.Equal(_export, json.Bytes);
-        Assert.Equal(1, JsonDocument.Parse(json.Error).RootElement.GetProperty("checkpoints").GetArrayLength());
+        Assert.Equal(1, JsonElement.Parse(json.Error).GetProperty("checkpoints").GetArrayLength());
     }
 
     [Fact(DisplayName = "A backup goes through gzip and comes back")]

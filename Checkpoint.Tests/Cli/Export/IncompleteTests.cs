@@ -53,7 +53,8 @@ public sealed class IncompleteTests : IDisposable
         Assert.Empty(Files);
 
         run = await CliRun.OfAsync("export", _file.Path, "--skip-unreadable", "--json", "--socket", host.Path);
-        Assert.Contains(JsonDocument.Parse(run.Out).RootElement.GetProperty("notes").EnumerateArray(), note => note.GetString()!.StartsWith(cause, StringComparison.Ordinal));
+        var notes = JsonElement.Parse(run.Out).GetProperty("notes").EnumerateArray();
+        Assert.Contains(notes, note => note.GetString()!.StartsWith(cause, StringComparison.Ordinal));
         Assert.Equal([_file.Path], Files);
     }
 

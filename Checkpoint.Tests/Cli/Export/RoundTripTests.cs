@@ -76,7 +76,7 @@ public sealed class RoundTripTests(ExportHost host) : IAsyncLifetime
     {
         File.WriteAllBytes(_file.Path, Convert.FromHexString(ExportFileTests.Old));
 
-        var report = JsonDocument.Parse((await host.OkAsync("import", _file.Path, "--json")).Out).RootElement;
+        var report = JsonElement.Parse((await host.OkAsync("import", _file.Path, "--json")).Out);
 
         Assert.Equal("two", (await host.OkAsync("get", "words", "a")).Out);
         Assert.Equal(1, report.GetProperty("expiredLeftOut").GetInt32());

@@ -34,7 +34,7 @@ public sealed class SuspendSpecs
         await Task.Delay(Lease * 1.2, TimeProvider.System);
         var shared = await application.RunAsync("read");
         var read = checkpoint.ReadSectionAsync(ChildProgram.Section).AsTask();
-        await Task.WhenAny(read, Task.Delay(Lease / 3, TimeProvider.System));
+        await Task.WhenAny(read.WaitAsync(Lease / 3, TimeProvider.System));
         Assert.Equal(("asks the host", false, true), (shared, read.IsCompletedSuccessfully, application.Lines.Contains("leadership lost")));
 
         suspend.End();

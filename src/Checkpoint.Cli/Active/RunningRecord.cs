@@ -72,8 +72,14 @@ internal sealed class RunningRecord(CheckpointClient client, string name, Socket
     /// <summary>Keeps the record from expiring until the program has ended, then withdraws it.</summary>
     public async Task KeepUntilAsync(Task ended)
     {
-        while (await Task.WhenAny(ended, Task.Delay(RenewInterval, terminal.Clock)) != ended)
+        while (true)
+        {
+            await ended.WaitAsync(RenewInterval, terminal.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (ended.IsCompleted)
+                break;
             await ChangeOwnAsync((checkpoint, position, cancel) => checkpoint.TrySetExpirationAsync(_id, Expiration(), position, cancel));
+        }
+
         Posix.StopListening((int)beacon.Handle);
         await ChangeOwnAsync((checkpoint, position, cancel) => checkpoint.TryDeleteSectionAsync(_id, position, cancel));
     }
