@@ -98,7 +98,7 @@ internal static class FaultCommands
         new(
             "churn",
             $"""
-            Replaces checkpoints for a long time at three hosts with a relay and a mirror, and prints their resident memory.
+            Replaces checkpoints for a long time at three hosts with a relay and a mirror, and prints their memory without compiled code.
             A leader works at each host and at the relay. In a run of at least {ChurnTrial.JudgedFromMinutes} minutes, each process must
             grow by less than {ChurnTrial.GrowthMaxMebibytes} MiB in the last half.
             If a term ends, no host may have paused for half a lease.

@@ -79,12 +79,14 @@ public sealed class ChurnTrial(TrialOptions options) : Trial(options)
             {
                 if (process.ExitCode is { } code)
                     throw new TrialException($"{process.Name} has ended with {code}");
-                memory.Add(process.StatusBytes("VmRSS:") / (double)(1 << 20));
+
+                // Compiled code is bounded, so it is no leak. The runtime keeps it in shared memory and in files.
+                memory.Add(process.StatusBytes("RssAnon:") / (double)(1 << 20));
             }
         }
 
         var means = _memory.Select(entry => $"{entry.Key.Name} {entry.Value.TakeLast(samples).Average():0.0}");
-        Report.Say($"minute {minute}, MiB: {string.Join(", ", means)}");
+        Report.Say($"minute {minute}, anonymous MiB: {string.Join(", ", means)}");
     }
 
     /// <summary>A busy machine can end a term by itself, so this judges the pauses. Half a lease leaves time for the renewal.</summary>

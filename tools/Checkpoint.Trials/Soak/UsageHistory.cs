@@ -45,7 +45,7 @@ public sealed class UsageHistory(TrialReport report)
             return;
         }
 
-        ExpectLevel("memory, MiB", usage => usage.Memory, before => before * 1.05);
+        ExpectLevel("anonymous memory, MiB", usage => usage.Anonymous, before => before * 1.05);
         ExpectLevel("descriptors", usage => usage.Descriptors, before => before + 4);
         ExpectLevel("threads", usage => usage.Threads, before => before + 2);
         ExpectLevel("store, MiB", usage => usage.Store, before => before * 1.1);
