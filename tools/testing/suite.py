@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from xml.etree import ElementTree
@@ -37,6 +38,15 @@ class Result:
         return f"{self.method}: {self.title}"
 
     @property
+    def class_name(self) -> str:
+        return self.method.split(".")[-2]
+
+    @property
+    def folder(self) -> str:
+        """The folder of Checkpoint.Tests, which the namespace names."""
+        return self.method.removeprefix("Checkpoint.Tests.").split(".")[0]
+
+    @property
     def has_failed(self) -> bool:
         return self.outcome != "Passed" and not self.is_skipped
 
@@ -52,6 +62,10 @@ class Run:
     results: list[Result]
     crash: str
     """Why tests may be missing from the results. It is empty for a complete run."""
+
+    @property
+    def seconds(self) -> float:
+        return float((self.folder / "seconds").read_text())
 
     @property
     def failures(self) -> list[Result]:
@@ -83,11 +97,13 @@ def run_tests(folder: Path, assemblies: list[str], test_filter: str) -> None:
         "--blame-hang-timeout", "10m", "--blame-hang-dump-type", "none", "--filter", test_filter,
     ]
     environment = os.environ | {"CHECKPOINT_TEST_LOGS": str(folder.resolve() / "logs")}
+    began = time.monotonic()
     # The output goes to a file, because a process that a test left behind would keep a pipe open.
     with (folder / "output.log").open("wb") as log:
         process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT, env=environment)
     exit_code = wait_with_progress(process, folder / "output.log")
     (folder / "exit-code").write_text(str(exit_code))
+    (folder / "seconds").write_text(str(time.monotonic() - began))
 
     failures = read_run(folder).failures
     if failures:
@@ -112,8 +128,11 @@ def wait_with_progress(process: "subprocess.Popen[bytes]", log: Path) -> int:
 def report(folder: Path) -> int:
     runs = [read_run(log.parent) for log in sorted(folder.glob("*/output.log"))]
     results = [result for run in runs for result in run.results]
-    write_times(folder / "times.txt", results)
-    print_slowest_classes(results)
+    (folder / "times.txt").write_text("".join(time_lines(results, lambda result: result.method)))
+    for run in runs:
+        print_times(run)
+    print("The slowest classes (times.txt has every test):")
+    print("".join(time_lines(results, lambda result: result.class_name)[:SHOWN_CLASSES_MAX]), end="")
 
     skips = [result for result in results if result.is_skipped]
     for reason, count in Counter(skip.error for skip in skips).items():
@@ -137,20 +156,17 @@ def first_lines(text: str) -> str:
     return "\n".join(text.splitlines()[:SHOWN_LINES_MAX])
 
 
-def write_times(file: Path, results: list[Result]) -> None:
+def time_lines(results: list[Result], name_of: Callable[[Result], str]) -> list[str]:
+    """The sum of the tests' times for each name, the largest first."""
     milliseconds: Counter[str] = Counter()
     for result in results:
-        milliseconds[result.method] += round(result.seconds * 1000)
-    file.write_text("".join(f"{total / 1000:7.1f} s  {method}\n" for method, total in milliseconds.most_common()))
+        milliseconds[name_of(result)] += round(result.seconds * 1000)
+    return [f"{total / 1000:7.1f} s  {name}\n" for name, total in milliseconds.most_common()]
 
 
-def print_slowest_classes(results: list[Result]) -> None:
-    milliseconds: Counter[str] = Counter()
-    for result in results:
-        milliseconds[result.method.split(".")[-2]] += round(result.seconds * 1000)
-    print("The slowest classes (times.txt has every test):")
-    for name, total in milliseconds.most_common(SHOWN_CLASSES_MAX):
-        print(f"{total / 1000:7.1f} s  {name}")
+def print_times(run: Run) -> None:
+    print(f"The phase {run.folder.name} took {run.seconds:.0f} s. The times of its tests, by folder:")
+    print("".join(time_lines(run.results, lambda result: result.folder)), end="")
 
 
 def read_run(folder: Path) -> Run:
