@@ -19,8 +19,7 @@ set -euo pipefail
 # Relative paths: a Unix socket's path is limited to 107 bytes, wherever this checkout lies.
 start_directory=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")"
-# The SDK itself ends at once where libicu is missing, unless it is told to do without.
-export LC_ALL=C DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+export LC_ALL=C
 # Spinning threads cost small machines a quarter of their throughput.
 export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
@@ -127,37 +126,8 @@ command -v dotnet >/dev/null || PATH=${DOTNET_ROOT:-$HOME/.dotnet}:$PATH
 DOTNET_ROOT=$(dirname "$(readlink -f "$(command -v dotnet)")")
 export DOTNET_ROOT
 
-# What is done, of what MSBuild says: a first build takes minutes, and nobody should wonder whether it hangs.
-progress() {
-  local line ended began=$SECONDS
-  while true; do
-    ended=0
-    IFS= read -r -t 20 line || ended=$?
-    if [ "$ended" -gt 128 ]; then
-      echo "  still at it, after $((SECONDS - began)) s"
-    elif [ "$ended" -ne 0 ]; then
-      return
-    else
-      case $line in
-        *"Determining projects to restore"*) echo "  looking for packages; those that are missing are fetched" ;;
-        *" -> "*) line=${line%% -> *}; echo "  ${line##* } is built" ;;
-        *precompiling*) echo "$line" ;;
-      esac
-    fi
-  done
-}
-
-step "building (the first time takes some minutes)"
-mkdir -p "$build"
-for project in Checkpoint.Host src/Checkpoint.Demonstration; do
-  echo "$project ..."
-  if ! dotnet build "$project" -c Release --artifacts-path "$build" -p:RunAnalyzers=false -v minimal -nologo 2>&1 | tee "$build/log" | progress; then
-    cat "$build/log" >&2
-    fail "$project does not build"
-  fi
-done
-echo "the command line ..."
-./checkpoint --help >/dev/null # Builds itself when it has changed.
+step "building (the first time takes a minute or two)"
+tools/build/programs.sh --host
 worker=()
 if [ -n "$native" ]; then
   echo "the C library and its samples ..."
@@ -167,8 +137,8 @@ if [ -n "$native" ]; then
   export LD_LIBRARY_PATH=$PWD/Checkpoint.Native/build/library
 fi
 host=$PWD/$build/bin/Checkpoint.Host/release/checkpointd
-wordcount=$PWD/$build/bin/WordCount/release/WordCount
-demonstration=$PWD/$build/bin/Checkpoint.Demonstration/release/Checkpoint.Demonstration
+wordcount=$PWD/.build/cli/now/WordCount
+demonstration=$PWD/.build/cli/now/Checkpoint.Demonstration
 [ -x "$host" ] && [ -x "$wordcount" ] && [ -x "$demonstration" ] || fail "the build left no programs in $build"
 
 # --- the run ---

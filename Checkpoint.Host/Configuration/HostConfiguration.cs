@@ -3,8 +3,10 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
+using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.DistributedData;
+using Akka.Persistence;
 using Akka.Persistence.Sql;
 using Checkpoint.Actors.Configuration;
 using Checkpoint.Actors.Diagnostics;
@@ -142,12 +144,15 @@ public sealed record HostConfiguration(HostOptions Options, NodeOptions Node, Im
 
     /// <summary>
     /// Akka's extensions bring their serializers when they are first used. Members of the cluster do not wait for that: a host that returns to its
-    /// address is sent their messages at once, and must know how to read them.
+    /// address is sent their messages at once, and must know how to read them. An extension whose defaults are missing also makes Akka
+    /// create all serializers again.
     /// </summary>
     public static Config ExtensionDefaults() => DistributedData.DefaultConfig()
         .WithFallback(ClusterClientReceptionist.DefaultConfig())
         .WithFallback(DistributedPubSub.DefaultConfig())
-        .WithFallback(ClusterSharding.DefaultConfig());
+        .WithFallback(ClusterSharding.DefaultConfig())
+        .WithFallback(ClusterSingleton.DefaultConfig())
+        .WithFallback(Persistence.DefaultConfig());
 
     private static string Registers(string plugin, string registers) =>
         $"{plugin} {{\n  class = \"Checkpoint.Host.Journal.RegisterJournal, {typeof(HostConfiguration).Assembly.GetName().Name}\"\n  registers = {registers}\n}}";
