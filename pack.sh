@@ -18,8 +18,7 @@
 set -euo pipefail
 start=$PWD
 cd "$(dirname "${BASH_SOURCE[0]}")"
-# The SDK itself ends at once where libicu is missing, unless it is told to do without.
-export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+. tools/build/sdk.bash
 
 fail() { echo "pack.sh: $*" >&2; exit 2; }
 output=.build/packages
@@ -66,9 +65,9 @@ step() {
 }
 
 # All calls have the same properties, so each project is compiled once. Their own artifacts path leaves a build of the solution undisturbed.
-# Analyzers are for ./test.sh --lint. The variables shorten the compiler's own just-in-time compilation.
-sdk() {
-  DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 dotnet "$@" -c Release --artifacts-path .build/pack -v quiet -nologo -nodeReuse:false \
+# Analyzers are for ./test.sh --lint.
+for_packages() {
+  sdk "$@" -c Release --artifacts-path .build/pack -v quiet -nologo -nodeReuse:false \
     -p:_IsPacking=true -p:RunAnalyzers=false "${properties[@]}"
 }
 
@@ -177,12 +176,12 @@ else
   for runtime in "${runtimes[@]}"; do
     # With --runtime the host has another output folder than the one that Checkpoint.Hosting takes it from.
     [ "$runtime" = "$own_runtime" ] && other=() || other=(--runtime "$runtime")
-    step "building the host for $runtime" sdk publish Checkpoint.Host "${other[@]}" -o "$hosts/$runtime"
+    step "building the host for $runtime" for_packages publish Checkpoint.Host "${other[@]}" -o "$hosts/$runtime"
   done
 fi
 # A package keeps no file modes, so its programs are started through dotnet. Hosts do not use LMDB.
 rm -f "$hosts"/*/{checkpointd,liblmdb.so,*.xml}
-step "packing the tool" sdk pack src/Checkpoint.Cli -o "$packed" "-p:HostPrograms=$hosts" -p:UseAppHost=false
+step "packing the tool" for_packages pack src/Checkpoint.Cli -o "$packed" "-p:HostPrograms=$hosts" -p:UseAppHost=false
 
 if [ -n "$install" ]; then
   step "installing the tool" install_tool
@@ -191,7 +190,7 @@ if [ -n "$install" ]; then
   [[ :$PATH: == *:$tools:* ]] || echo "First run this there: export PATH=\"\$PATH:$tools\""
 fi
 
-step "packing the libraries" sdk pack packaging/libraries.slnf -o "$packed"
+step "packing the libraries" for_packages pack packaging/libraries.slnf -o "$packed"
 
 [ -z "$install" ] || step "copying the packages to $installed" install_packages
 echo "[$SECONDS s] packages in $output:"

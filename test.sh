@@ -2,7 +2,8 @@
 # Builds and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 11 SDK, git and apt.
 #   ./test.sh                 the short suite: all tests without a category. It needs gcc, make and Python (up to 6 minutes on 2 cores)
 #   ./test.sh --lint [FILE]   the linters and analyzers, on all new files or on those named (tools/lint/run.sh)
-#   ./test.sh --long          the category Long, with database servers and a browser (30 to 65 minutes on 2 cores)
+#   ./test.sh --long          the category Long, with database servers and a browser (15 to 40 minutes on 2 cores)
+#     --since COMMIT          leaves out the areas whose folders have not changed since then (tools/testing/areas.sh)
 #   ./test.sh --release       the same for the category Release, which CI leaves out and which runs before a release
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; of all suites, unless --quick, --long or --release chooses one
 #   ./test.sh --quick         names the short suite, for --filter
@@ -14,16 +15,17 @@ caller=$PWD
 cd "$(dirname "$0")"
 
 usage_error() { echo "test.sh: $1" >&2; exit 2; }
-suite="" word=""
+suite="" word="" since=""
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick|--long|--release) [ -z "$suite" ] || [ "--$suite" = "$1" ] || usage_error "--quick, --long and --release exclude each other"; suite=${1#--} ;;
     --filter) [ $# -ge 2 ] && [ -n "$2" ] || usage_error "--filter needs a word"; word="${word:+$word&}FullyQualifiedName~$2"; shift ;;
-    --mutants|--lint) [ -z "$suite$word" ] || usage_error "$1 goes with no other option of this script" ;;&
+    --since) [ $# -ge 2 ] && [ -n "$2" ] || usage_error "--since needs a commit"; since=$2; shift ;;
+    --mutants|--lint) [ -z "$suite$word$since" ] || usage_error "$1 goes with no other option of this script" ;;&
     --mutants) shift; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
     --lint) shift; root=$PWD; cd "$caller" && exec "$root/tools/lint/run.sh" "$@" ;;
-    -h|--help) sed -n '2,11s/^# \{0,1\}//p' test.sh; exit 0 ;;
-    *) usage_error "$1? (--long, --release, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
+    -h|--help) sed -n '2,12s/^# \{0,1\}//p' test.sh; exit 0 ;;
+    *) usage_error "$1? (--long, --since COMMIT, --release, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
   esac
   shift
 done
@@ -37,6 +39,15 @@ case $suite in
   release) filter="Category=Release${word:+&$word}" is_slow=1 ;;
   *) filter=$word ;;
 esac
+
+left_out=""
+if [ -n "$since" ]; then
+  [ "$suite" = long ] || usage_error "--since needs --long"
+  left_out=$(tools/testing/areas.sh "$since") || usage_error "git cannot compare this checkout with $since"
+  for area in $left_out; do
+    filter+="&(Area!=$area|Smoke=yes)"
+  done
+fi
 
 step() { printf '\n== %s (%(%H:%M:%S)T)\n' "$1" -1; }
 
@@ -127,28 +138,16 @@ install_missing() {
 }
 
 command -v dotnet >/dev/null || broken "the .NET 11 SDK is missing (dotnet is not on the PATH)"
-# The SDK itself ends at once where libicu is missing, unless it is told to do without; what it builds needs none.
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
-# The compiler and the processes of the tests are short-lived, so much of their time goes into just-in-time compilation. These make it cheaper.
+. tools/build/sdk.bash
+# The processes of the tests are short-lived, so much of their time goes into just-in-time compilation. These make it cheaper.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 install_missing
 
-# Hosts that the tests started are recorded here by id and start time; a test run that is itself killed leaves none behind.
-export CHECKPOINT_TEST_PIDS=$PWD/$results/pids
-end_leftovers() {
-  local pid started
-  [ -f "$CHECKPOINT_TEST_PIDS" ] || return 0
-  while read -r pid started; do
-    [ -e "/proc/$pid" ] || continue
-    # The start time is the 20th field behind the program's name.
-    [ "$(sed 's/.*) //' "/proc/$pid/stat" 2>/dev/null | cut -d ' ' -f 20)" != "$started" ] || kill -KILL "$pid" 2>/dev/null
-  done <"$CHECKPOINT_TEST_PIDS"
-}
 # All that a run leaves behind, however it ends: tests that were killed and "dotnet test" itself (two empty directories a run) tidy up nothing.
 # Short, since it is the head of socket paths; PostgreSQL, which runs as another user, has to get through it.
 temporary=$(mktemp -d "${TMPDIR:-/tmp}/ckpt-XXXXXX") || broken "no temporary directory"
 chmod 711 "$temporary"
-trap 'end_leftovers; rm -rf "$temporary"' EXIT
+trap 'rm -rf "$temporary"' EXIT
 
 # The short suite needs neither the second test project nor the samples and tools that tests start.
 output=Checkpoint.Tests/bin/Debug/net11.0
@@ -165,7 +164,11 @@ tests() { TMPDIR=$temporary env --default-signal=HUP,INT,QUIT python3 tools/test
 step "building"
 logged native Checkpoint.Native/build.sh & # Beside the restore, which leaves a core idle.
 native=$!
-logged build dotnet build "$projects" -nologo -v minimal -p:RunAnalyzers=false
+# The slow suites start hundreds of hosts, so they precompile them as the packages do. In CI all suites share one build.
+properties=()
+[ "${CI:-}" = true ] || properties+=(-p:RunAnalyzers=false)
+[ "${CI:-}" != true ] && [ -z "$is_slow" ] || properties+=(-p:PrecompileGenerics=true)
+logged build sdk build "$projects" -v minimal "${properties[@]}"
 built=$?
 wait "$native" || broken "the build of Checkpoint.Native failed"
 [ "$built" -eq 0 ] || broken "the build failed"
@@ -188,7 +191,7 @@ if [ -z "$word" ] && [ "$suite" != release ]; then
   checks_api=$is_slow
 fi
 if [ -n "$checks_api" ]; then
-  if [ -e TestResults/short/passed ] && [ -z "$(find "$output" -name '*.dll' -newer TestResults/short/passed)" ]; then
+  if [ -e TestResults/short/passed ] && [ -z "$(find "$output" -name '*.pdb' -newer TestResults/short/passed)" ]; then
     cp TestResults/short/executed/* "$CHECKPOINT_TEST_API_COVERAGE"
   else
     step "running the short suite, which has not passed with this build"
@@ -212,4 +215,5 @@ if [ -n "$checks_api" ]; then
 fi
 
 step "done in $SECONDS s; details are in $results/"
+[ -z "$left_out" ] || echo "Left out but for one test each, because their folders have not changed since $since: ${left_out//$'\n'/, }"
 tests report && touch "$results/passed"

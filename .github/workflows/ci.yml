@@ -41,7 +41,8 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version-file: .node-version
-      - run: .ci/run
+      # A branch is compared with main, and main with its state before the push.
+      - run: .ci/run "${{ github.ref == 'refs/heads/main' && github.event.before || 'origin/main' }}"
       - uses: actions/upload-artifact@v5
         if: failure()
         with:

@@ -29,7 +29,7 @@ rm -rf "$run"
 mkdir -p "$run"
 Checkpoint.Native/build.sh
 if [ -z "$program" ]; then
-  dotnet build Checkpoint.Host -c Release --artifacts-path "$build" -v quiet -nologo
+  tools/build/programs.sh --host
   program=$build/bin/Checkpoint.Host/release/checkpointd
 fi
 ./checkpoint --help >/dev/null # Builds itself when it has changed.

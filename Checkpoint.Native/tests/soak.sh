@@ -12,7 +12,7 @@ run=.run/soak
 rm -rf "$run"
 mkdir -p "$run"
 Checkpoint.Native/build.sh
-dotnet build Checkpoint.Host -c Release --artifacts-path "$build" -v quiet -nologo
+tools/build/programs.sh --host
 ./checkpoint --help >/dev/null # Builds itself when it has changed.
 
 # A port that is free now.

@@ -7,6 +7,7 @@ namespace Checkpoint.Tests.Native;
 
 /// <summary>Our libraries under the conformance kit, on real hosts that may be given faults.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Vendors")]
 public sealed class ConformanceSpecs(ITestOutputHelper output)
 {
     /// <summary>The kit alone is to pass within 4 minutes; the machine may be busy with other tests, as its deadlines are here.</summary>

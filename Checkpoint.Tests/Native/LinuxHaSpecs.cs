@@ -5,6 +5,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Native;
 
 [Trait("Category", "Long")]
+[Trait("Area", "Vendors")]
 public sealed class LinuxHaSpecs
 {
     /// <summary>Prints the default section and the number of sections, and overwrites the first.</summary>

@@ -5,6 +5,7 @@ namespace Checkpoint.Tests.Native;
 
 /// <summary>What the comparison with the real OpenSAF and openais has shown, and the program that compares.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Vendors")]
 public sealed class ProfileSpecs
 {
     private static readonly string[] Profiles = ["strict", "opensaf", "openais"];

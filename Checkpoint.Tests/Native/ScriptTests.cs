@@ -4,6 +4,7 @@ namespace Checkpoint.Tests.Native;
 
 /// <summary>The scripts that look at the C library from outside, with a compiler and the loader, and need no host.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Vendors")]
 public sealed class ScriptTests
 {
     /// <summary>Each takes seconds; the machine may be busy with other tests.</summary>

@@ -6,6 +6,7 @@ namespace Checkpoint.Tests.Native;
 
 /// <summary>The commands of the C benchmark that compare vendors.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Vendors")]
 public sealed class VendorBenchSpecs
 {
     [Fact(DisplayName = "The C benchmark, built for the openais ABI, measures each call and then a failover")]

@@ -3,6 +3,7 @@ using Checkpoint.Tests.Processes;
 namespace Checkpoint.Tests.Native;
 
 /// <summary>Rules of one vendor's library that its programs rely on. Each program prints the calls whose result is wrong.</summary>
+[Trait("Area", "Vendors")]
 public sealed class VendorRulesSpecs
 {
     private const string Prelude = """
@@ -83,6 +84,7 @@ public sealed class VendorRulesSpecs
 
     [Fact(DisplayName = "openais 0.70 has a default section and ids of any size, and shares checkpoints with later versions")]
     [Trait("Category", "Long")]
+    [Trait("Smoke", "yes")]
     public Task OpenAis_070() =>
         RunAsync(OpenAis, NativeBuild.PathOf("openais-0.70/libSaCkpt.so.1"), $"-Wl,-rpath,{NativeBuild.PathOf("openais-0.70")}");
 

@@ -5,6 +5,7 @@ namespace Checkpoint.Tests.Packaging;
 
 /// <summary>The script that makes a marked journal anew, against a stand-in for kubectl.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Packaging")]
 public sealed class ClearMarkTests : IDisposable
 {
     private const string Marked =

@@ -11,6 +11,7 @@ namespace Checkpoint.Tests.Packaging;
 /// What packaging/deb.sh makes of programs that are built already. Installing it on a machine with systemd is <c>tools/Checkpoint.Trials/packages.sh</c>.
 /// </summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Packaging")]
 public sealed partial class DebianPackageTests : IDisposable
 {
     /// <summary>It takes seconds; the machine may be busy with other tests.</summary>

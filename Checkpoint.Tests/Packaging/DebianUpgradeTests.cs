@@ -4,6 +4,7 @@ namespace Checkpoint.Tests.Packaging;
 
 /// <summary>What the real dpkg does with the operator's files, when nobody answers its questions.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Packaging")]
 public sealed class DebianUpgradeTests(DpkgRoot root) : IClassFixture<DpkgRoot>, IAsyncLifetime
 {
     private const string Edited = "# The operator's own.\n";

@@ -6,6 +6,7 @@ using Checkpoint.Tests.Tidy;
 namespace Checkpoint.Tests.Packaging;
 
 /// <summary>The chart's files. <c>tools/Checkpoint.Trials/kubernetes.sh</c> installs it in a real Kubernetes.</summary>
+[Trait("Area", "Packaging")]
 public sealed class HelmChartTests
 {
     private const string Helm = "helm or micromamba";

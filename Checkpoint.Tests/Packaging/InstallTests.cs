@@ -9,6 +9,7 @@ namespace Checkpoint.Tests.Packaging;
 /// commands: its publish fails, as a restore does, if a source's folder is missing, and its pack copies a prepared package.
 /// </summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Packaging")]
 public sealed class InstallTests : IDisposable
 {
     private const string Cached = "home/.nuget/packages/checkpoint.client/1.2.3";

@@ -7,6 +7,7 @@ namespace Checkpoint.Tests.Packaging;
 
 /// <summary>A tool that prunes deletes the journal unless the kustomization builds it.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Packaging")]
 public sealed class KustomizeTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);

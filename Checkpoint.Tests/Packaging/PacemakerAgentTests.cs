@@ -8,6 +8,7 @@ namespace Checkpoint.Tests.Packaging;
 
 /// <summary>What the resource agents tell Pacemaker, with stand-ins for it, for the command line and for the host: scripts that wait at a pipe.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Packaging")]
 public sealed class PacemakerAgentTests : IDisposable
 {
     private readonly PacemakerStandIns _agents = new();

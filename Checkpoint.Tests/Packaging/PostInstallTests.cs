@@ -5,6 +5,7 @@ namespace Checkpoint.Tests.Packaging;
 
 /// <summary>The package's postinst, with stand-ins for the programs that change the machine.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Packaging")]
 public sealed class PostInstallTests : IDisposable
 {
     private const string Waiting = "not ready: the restore waits for the store of b";
@@ -16,6 +17,7 @@ public sealed class PostInstallTests : IDisposable
     [Theory(DisplayName = "An installation ends even if the host waits for other machines, and says what it waits for")]
     [InlineData("true", "")]
     [InlineData("exec sleep 600", $"checkpointd: the host is {Waiting}")]
+    [Trait("Smoke", "yes")]
     public async Task Bounded(string start, string firstLine)
     {
         Script("adduser", "true");

@@ -13,6 +13,7 @@ namespace Checkpoint.Tests.Redis;
 /// </summary>
 [Trait("Category", "Long")]
 [Trait("Runs", "Alone")]
+[Trait("Area", "RedisLibraries")]
 public sealed class RedisLibraryFailoverSpecs(ITestOutputHelper output) : IAsyncLifetime
 {
     /// <summary>Only the first host has this group, so the firewall can tell its packets from the others'.</summary>

@@ -11,6 +11,7 @@ namespace Checkpoint.Tests.Redis;
 /// One unchanged job queue for each language. A producer enqueues each number that it reads, and prints "enqueued N". A worker prints "done N".
 /// </summary>
 [Trait("Category", "Long")]
+[Trait("Area", "RedisLibraries")]
 public sealed class RedisLibraryQueueSpecs : IAsyncLifetime
 {
     private const int PrimaryHost = 0;

@@ -12,6 +12,7 @@ namespace Checkpoint.Tests.Redis;
 /// Unchanged libraries. Each program in Libraries/ works, prints "ready", waits for a line, and checks that it can go on.
 /// </summary>
 [Trait("Category", "Long")]
+[Trait("Area", "RedisLibraries")]
 public sealed class RedisLibrarySpecs : IAsyncLifetime
 {
     /// <summary>Debian's, which has Debian's packages.</summary>
@@ -78,6 +79,7 @@ public sealed class RedisLibrarySpecs : IAsyncLifetime
     public async Task Telephone_call() => Assert.EndsWith("the call goes on\n", await RunSampleAsync("samples/rtpengine/call.py"));
 
     [NeedsFact("/usr/lib/python3/dist-packages/redis", DisplayName = "samples/jobs: all 10,000 jobs are done although the primary is killed")]
+    [Trait("Smoke", "yes")]
     public async Task Job_queue() => Assert.EndsWith("all 10,000 jobs are done\n", await RunSampleAsync("samples/jobs/jobs.py"));
 
     private async Task<string> RunSampleAsync(string script)

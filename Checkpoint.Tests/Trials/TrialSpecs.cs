@@ -63,13 +63,16 @@ public sealed class FaultTrialSpecs(ITestOutputHelper output) : ShortTrials(outp
     public Task Handovers() => RunAsync("handovers.sh --handovers 4", "4 handovers, never two workers");
 
     [Fact(DisplayName = "conformance.sh runs a case of the kit on three hosts")]
+    [Trait("Area", "Vendors")]
     public Task Conformance() => RunAsync("conformance.sh --only libSaClm.so.3 --cases CTR-01", "libSaClm.so.3: 1 passed, 0 failed");
 
     [Fact(DisplayName = "conformance.sh finds no lost write after a kill, and dead handles after a drain")]
+    [Trait("Area", "Vendors")]
     public Task Replication() => RunAsync(
         ["conformance.sh", "--only", "libSaCkpt.so.1", "--profile", "strict", "--cases", "NOD-04 MEM-02"], "libSaCkpt.so.1: 2 passed, 0 failed");
 
     [Fact(DisplayName = "conformance.sh finds that a standby misses no change, and that the active's role outlasts a restart")]
+    [Trait("Area", "Vendors")]
     public Task Hot_standby() => RunAsync(
         ["conformance.sh", "--only", "libSaCkpt.so.1", "--cases", "TRK-12 TRK-13 TRK-14 ACT-19 ACT-20"],
         "libSaCkpt.so.1: 5 passed, 0 failed");
@@ -124,6 +127,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
 
     [NeedsFact("php", "npm", "/usr/share/php/Symfony/Component/Messenger/Bridge/Redis",
         DisplayName = "Symfony Messenger does every job while the primary and a worker are killed")]
+    [Trait("Area", "RedisLibraries")]
     public Task Messenger() => RunAsync("run.sh messenger --kills 1", "ok: 0 of .* accepted jobs were not done");
 
     [NeedsFact("redis-server", "npm", DisplayName = "run.sh times libraries and a standby")]

@@ -7,6 +7,7 @@ namespace Checkpoint.Tests.Host.Http;
 
 /// <summary>An operator finds and reads the content of one real host in a real browser.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Browser")]
 public sealed class ContentPageSpecs : IAsyncLifetime
 {
     private readonly RedisCluster _cluster = new(1);

@@ -10,6 +10,7 @@ namespace Checkpoint.Tests.Host.Http;
 
 /// <summary>The live page in a real browser, under its own policy, over made-up figures.</summary>
 [Trait("Category", "Long")]
+[Trait("Area", "Browser")]
 public sealed class LivePageSpecs
 {
     private const string Further = """
@@ -32,6 +33,7 @@ public sealed class LivePageSpecs
         """;
 
     [Fact(DisplayName = "The live page shows a host, says when it does not serve and when it is gone, goes on when it is back, and fits a telephone")]
+    [Trait("Smoke", "yes")]
     public async Task Follows_a_host()
     {
         var reason = "";

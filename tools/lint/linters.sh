@@ -2,6 +2,7 @@
 # Sourced by run.sh: the language of a file, how each linter is installed, and one lint_LANGUAGE function for each language.
 # To add a language, extend language_of and install_linters, write its function, and add a planted fault to self-test.sh.
 
+. tools/build/sdk.bash
 config=$PWD/tools/lint/config
 work=$PWD/.build/lint
 
@@ -99,7 +100,7 @@ project_of() {
 }
 
 lint_csharp() {
-  local -x DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 MSBUILDDISABLENODEREUSE=1
+  local -x MSBUILDDISABLENODEREUSE=1
   local file project workspace="" status=0
   for file in "$@"; do
     # Such a file would be skipped silently.
@@ -115,11 +116,11 @@ lint_csharp() {
     dotnet format whitespace --folder . --include "$@" || status=1
     dotnet format style "$workspace" --include "$@" || status=1
   else
-    dotnet format whitespace --folder . --verify-no-changes --include "$@" || status=1
+    sdk format whitespace --folder . --verify-no-changes --include "$@" || status=1
   fi
   [[ -z ${no_build:-} ]] || return "$status"
-  # The tests' build has no analyzers. In its folders this build would find nothing to compile, and so check nothing.
-  DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 dotnet build "$workspace" --artifacts-path "$work/dotnet" -p:PublishReadyToRun=false \
+  # The tests' build has no analyzers, so in its folders each of the two would compile everything again.
+  sdk build "$workspace" --artifacts-path "$work/dotnet" -p:PublishReadyToRun=false \
     -v quiet -tl:off -clp:NoSummary || status=1
   return "$status"
 }
@@ -131,7 +132,7 @@ lint_c() {
     -ICheckpoint.Native/{include,src,kit,bench} -iquote samples/c
 }
 
-lint_shell() { shellcheck --external-sources --source-path=SCRIPTDIR --format=gcc -- "$@"; }
+lint_shell() { printf '%s\0' "$@" | xargs -0 -P "$(nproc)" -n 8 shellcheck --external-sources --source-path=SCRIPTDIR --format=gcc --; }
 
 lint_javascript() {
   NODE_PATH=$work/npm/node_modules "$work/npm/node_modules/.bin/eslint" --config "$config/eslint.config.cjs" --max-warnings 0 ${fix:+--fix} -- "$@"

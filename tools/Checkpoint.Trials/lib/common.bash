@@ -5,7 +5,8 @@
 set -Eeuo pipefail
 # Relative paths: a Unix socket's path is limited to 107 bytes, wherever this checkout lies.
 cd -P "$(dirname "${BASH_SOURCE[0]}")/../../.."
-export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+. tools/build/sdk.bash
+export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
 trial=$(basename "$0" .sh)
 # A command that fails silently must not end a trial without a word.
@@ -75,11 +76,14 @@ build_programs() {
     if [ "$name" = checkpoint ]; then
       ./checkpoint --version >/dev/null # It builds itself.
       ln -sfr checkpoint "$programs/$name"
+    elif [ "$name" = checkpointd ]; then
+      tools/build/programs.sh --host
+      ln -sfr "$build/bin/Checkpoint.Host/release/$name" "$programs/$name"
     else
-      [ "$name" = checkpointd ] && project=Checkpoint.Host || project=tools/$name
+      project=tools/$name
       [ -d "$project" ] || project=samples/$name
-      dotnet build "$project" -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary"
-      ln -sfr "$build/bin/${project##*/}/release/$name" "$programs/$name"
+      sdk build "$project" -c Release --artifacts-path "$build" -p:RunAnalyzers=false -v quiet "-clp:ErrorsOnly;NoSummary"
+      ln -sfr "$build/bin/$name/release/$name" "$programs/$name"
     fi
   done
 }

@@ -96,7 +96,7 @@ build_revision() {
     echo "<Project Path='$project/${project##*/}.csproj' />"
   done | sed '1i <Solution>' | sed '$a </Solution>' >"$other/trial.slnx"
   # Without the last two options it would say that it is of the revision around it.
-  (cd "$other" && dotnet build trial.slnx -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" "${cheap[@]}" \
+  (cd "$other" && sdk build trial.slnx -c Release --artifacts-path "$build" -v quiet -nologo "-clp:ErrorsOnly;NoSummary" "${cheap[@]}" \
     -p:ShouldUnsetParentConfigurationAndPlatform=false -p:RunAnalyzers=false \
     -p:EnableSourceControlManagerQueries=false "-p:SourceRevisionId=$commit")
   "$other/Checkpoint.Native/build.sh" "${library[@]}" >/dev/null
