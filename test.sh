@@ -4,6 +4,7 @@
 #   ./test.sh --lint [FILE]   the linters and analyzers, on all new files or on those named (tools/lint/run.sh)
 #   ./test.sh --long          the category Long, with database servers and a browser (15 to 40 minutes on 2 cores)
 #     --since COMMIT          leaves out the areas whose folders have not changed since then (tools/testing/areas.sh)
+#     --areas                 runs only those areas: packaging, the browser, the vendors' interfaces and the Redis libraries
 #   ./test.sh --release       the same for the category Release, which CI leaves out and which runs before a release
 #   ./test.sh --filter WORD   only tests whose full name contains WORD; of all suites, unless --quick, --long or --release chooses one
 #   ./test.sh --quick         names the short suite, for --filter
@@ -20,12 +21,13 @@ while [ $# -gt 0 ]; do
   case "$1" in
     --quick|--long|--release) [ -z "$suite" ] || [ "--$suite" = "$1" ] || usage_error "--quick, --long and --release exclude each other"; suite=${1#--} ;;
     --filter) [ $# -ge 2 ] && [ -n "$2" ] || usage_error "--filter needs a word"; word="${word:+$word&}FullyQualifiedName~$2"; shift ;;
+    --areas) word="${word:+$word&}($(tools/testing/areas.sh | sed 's/^/Area=/' | paste -sd '|'))" ;;
     --since) [ $# -ge 2 ] && [ -n "$2" ] || usage_error "--since needs a commit"; since=$2; shift ;;
     --mutants|--lint) [ -z "$suite$word$since" ] || usage_error "$1 goes with no other option of this script" ;;&
     --mutants) shift; exec tools/Checkpoint.Trials/mutants.sh "$@" ;;
     --lint) shift; root=$PWD; cd "$caller" && exec "$root/tools/lint/run.sh" "$@" ;;
-    -h|--help) sed -n '2,12s/^# \{0,1\}//p' test.sh; exit 0 ;;
-    *) usage_error "$1? (--long, --since COMMIT, --release, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
+    -h|--help) sed -n '2,13s/^# \{0,1\}//p' test.sh; exit 0 ;;
+    *) usage_error "$1? (--long, --since COMMIT, --areas, --release, --quick, --filter WORD, --mutants, --lint [FILE...])" ;;
   esac
   shift
 done

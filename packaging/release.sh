@@ -4,7 +4,7 @@
 #   --tag TAG              fails unless TAG is "v" and the version in Directory.Build.props
 #   --repository URL       where the sources are, for the pages of the NuGet packages
 #   --last-release FOLDER  has the NuGet packages of the last release. By default they are built from the history
-# Needs the .NET 11 SDK, helm, and what packaging/release/install-tools.sh installs.
+# Needs the .NET 11 SDK, Node.js 26, helm, and what packaging/release/install-tools.sh installs.
 # debootstrap and the smoke test run as root, through sudo if necessary.
 # MIRROR and SECURITY_MIRROR name Debian mirrors. DEBFULLNAME and DEBEMAIL name the maintainer of the Debian packages.
 set -euo pipefail
@@ -64,6 +64,9 @@ mkdir -p "$release/image"
 
 # This is tried before the builds, which take minutes.
 "${as_root[@]}" unshare --mount --net --ipc --pid --mount-proc --fork true || fail "the smoke test needs namespaces, so a container must be privileged"
+
+step "running the tests that CI may have left out"
+./test.sh --long --areas
 
 step "packing the chart"
 helm package packaging/helm/checkpoint --version "$version" --app-version "$version" --destination "$release/helm"

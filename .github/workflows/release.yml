@@ -38,7 +38,7 @@ jobs:
       - uses: azure/setup-helm@v4
       - run: packaging/release/install-tools.sh
       - run: packaging/release.sh .build/release --tag "$GITHUB_REF_NAME" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
-      - run: .ci/run --all
+      - run: .ci/run
       - run: ./test.sh --release
       - uses: actions/upload-artifact@v5
         with:

@@ -1,6 +1,7 @@
 using System.Runtime;
 using System.Runtime.InteropServices;
 using System.Text;
+using Checkpoint.Protocol;
 
 namespace Checkpoint.Host.Lifecycle;
 
@@ -42,8 +43,8 @@ internal static class CollectorSettings
         var arguments = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/cmdline")).Split('\0')[..^1];
         RemoveDiagnosticPorts();
         // By its path, since ps, top and pkill know a process by the last part of that. It returns where an upgrade has just taken the file away.
-        _ = execv(Environment.ProcessPath ?? "", [.. arguments, null]);
-        _ = execv("/proc/self/exe", [.. arguments, null]);
+        _ = Libc.execv(Environment.ProcessPath ?? "", [.. arguments, null]);
+        _ = Libc.execv("/proc/self/exe", [.. arguments, null]);
     }
 
     /// <summary>
@@ -70,7 +71,4 @@ internal static class CollectorSettings
 
     [DllImport("libc")]
     private static extern int setenv(string name, string value, int overwrites);
-
-    [DllImport("libc")]
-    private static extern int execv(string path, string?[] arguments);
 }

@@ -42,6 +42,7 @@ public sealed class InstallTests : IDisposable
         Write("bin/dotnet", StandIn);
         File.SetUnixFileMode(PathOf("bin/dotnet"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
         Write("clone/pack.sh", Repository.Read("pack.sh"));
+        Write("clone/tools/build/sdk.bash", Repository.Read("tools/build/sdk.bash"));
         Write("clone/Directory.Build.props", "<Project><PropertyGroup><Version>1.2.3</Version></PropertyGroup></Project>");
         Write("user/user.csproj", Project);
         WriteSources("");

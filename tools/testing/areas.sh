@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the areas of the long suite whose folders are as they were at the commit BASE, one per line. Their tests have the trait Area.
-# usage: areas.sh BASE
+# usage: areas.sh [BASE]. Without BASE it prints all areas.
 set -euo pipefail
 
 declare -A folders=(
@@ -10,6 +10,7 @@ declare -A folders=(
   [Vendors]="Checkpoint.Native Checkpoint.Tests/Native"
 )
 
+[ $# -gt 0 ] || exec printf '%s\n' "${!folders[@]}"
 for area in "${!folders[@]}"; do
   read -ra paths <<<"${folders[$area]}"
   changed=$(git -c safe.directory='*' diff --name-only --merge-base "$1" -- "${paths[@]}")
