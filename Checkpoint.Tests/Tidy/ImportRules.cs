@@ -82,6 +82,19 @@ public sealed partial class ImportRules
         Assert.Empty(faults);
     }
 
+    [Fact(DisplayName = "The product declares each native function once")]
+    public void Native_functions()
+    {
+        var declarations = Repository.Files
+            .Where(file => file.EndsWith(".cs", StringComparison.Ordinal) && file.Split('/')[0] is not ("Checkpoint.Tests" or "tools"))
+            .SelectMany(file => Extern().Matches(Repository.Read(file)), (file, match) => (Name: match.Groups["name"].Value, File: file))
+            .Distinct()
+            .ToLookup(declared => declared.Name, declared => declared.File);
+
+        Assert.Contains("statx", declarations.Select(files => files.Key));
+        Assert.All(declarations, files => Assert.True(files.Count() == 1, $"{files.Key} is declared in {string.Join(" and ", files)}"));
+    }
+
     private static bool IsWrong(string project, string file, string name)
     {
         if (!Allowed.TryGetValue(project, out var allowed))
@@ -97,4 +110,7 @@ public sealed partial class ImportRules
 
     [GeneratedRegex(@"^\s*(global )?using (static )?(\w+ = )?(?<name>[A-Za-z0-9_.]+);", RegexOptions.Multiline)]
     private static partial Regex Using();
+
+    [GeneratedRegex(@"static extern \w+ (?<name>\w+)\(")]
+    private static partial Regex Extern();
 }
