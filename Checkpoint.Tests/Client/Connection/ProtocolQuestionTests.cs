@@ -78,6 +78,7 @@ public sealed class ProtocolQuestionTests
     private static FakeGateway HostWith(params int[] protocols)
     {
         var asked = 0;
+        var handles = 0UL;
         return new(request => [new Answer(request.Id, AisStatus.Ok, Body: BodyOf(request.Command))])
         {
             Greeting = () => FakeGateway.LastWelcome,
@@ -86,7 +87,7 @@ public sealed class ProtocolQuestionTests
         Result? BodyOf(Command command) => command switch
         {
             GetNodeHosts => (NodeHosts)Cli.Samples.Answer(command)! with { Protocol = protocols[Math.Min(asked++, protocols.Length - 1)] },
-            Open => new Opened((ulong)Random.Shared.NextInt64(1, long.MaxValue), Cli.Samples.Incarnation, Cli.Samples.Attributes),
+            Open => new Opened(Interlocked.Increment(ref handles), Cli.Samples.Incarnation, Cli.Samples.Attributes),
             _ => Cli.Samples.Answer(command),
         };
     }
