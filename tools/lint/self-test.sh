@@ -9,7 +9,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION
 wanted=" $* "
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-cp -r --parents tools/lint tools/build/sdk.bash .editorconfig .gitignore global.json Directory.{Build,Packages}.props BannedSymbols.txt "$scratch"
+cp -r --parents tools/lint tools/build/sdk.bash .editorconfig .gitignore global.json Directory.*.props BannedSymbols.txt "$scratch"
 cd "$scratch"
 git init -q .
 commit() { git add -A && git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -q -m "$1"; }
