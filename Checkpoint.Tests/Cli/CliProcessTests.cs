@@ -1,7 +1,10 @@
 using Checkpoint.Cli;
 using Checkpoint.Protocol;
+using Checkpoint.Tests.Inputs;
+using Checkpoint.Tests.Native;
 using Checkpoint.Tests.Packaging;
 using Checkpoint.Tests.Processes;
+using Checkpoint.Tests.Tidy;
 
 namespace Checkpoint.Tests.Cli;
 
@@ -101,5 +104,20 @@ public sealed class CliProcessTests
         await using var help = CliProcess.StartWrapper("serve", "--help");
         (exitCode, _, error) = await help.EndAsync();
         Assert.Equal((ExitCode.Ok, ""), (exitCode, error));
+    }
+
+    [Fact(DisplayName = "./checkpoint serve does not build the host again for another HOME")]
+    [Trait("Category", "Release")]
+    public async Task Another_home()
+    {
+        using var home = new Scratch();
+        string[] serve = ["serve", "--no-such-option"];
+        await NativeRun.OfAsync(Repository.PathOf("checkpoint"), serve, socket: "", BuildPatience);
+
+        var run = await NativeRun.OfAsync(Repository.PathOf("checkpoint"), serve, socket: "", BuildPatience, ("HOME", home.Folder));
+
+        Assert.Contains("--no-such-option", run.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("building", run.Error, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(home.Folder));
     }
 }

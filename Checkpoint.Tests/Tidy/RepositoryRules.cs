@@ -36,8 +36,10 @@ public sealed partial class RepositoryRules
     {
         var callers = Repository.Files.Where(file => (file.EndsWith(".sh", StringComparison.Ordinal) || file == "checkpoint") && SdkCall().IsMatch(Repository.Read(file))).ToList();
 
-        Assert.Superset(new HashSet<string> { "checkpoint", "run.sh", "test.sh" }, callers.ToHashSet());
-        Assert.All(callers, file => Assert.True(
+        Assert.Superset(new HashSet<string> { "packaging/deb.sh" }, callers.ToHashSet());
+
+        // The other scripts call the SDK through the function of this one.
+        Assert.All(callers.Append("tools/build/sdk.bash"), file => Assert.True(
             Repository.Read(file).Contains(" DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1", StringComparison.Ordinal), $"{file} does not set DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"));
     }
 

@@ -46,12 +46,21 @@ public sealed class SuiteScriptTests : IDisposable
         Assert.Contains(" 4.5 s  Specs\n", (await ScriptAsync("report")).Out, StringComparison.Ordinal);
     }
 
+    [Fact(DisplayName = "The report has the time of each phase, and adds up its tests by folder")]
+    public async Task Phases_and_folders()
+    {
+        await RunAsync("first", 0, ("A", "Passed"), ("B", "Passed"));
+        await RunAsync("second", 0, ("C", "Passed"));
+
+        Assert.Matches(@"first took \d+ s.*\n +3\.0 s  Cli\n.*second took \d+ s.*\n +1\.5 s  Cli\n", (await ScriptAsync("report")).Out);
+    }
+
     [Fact(DisplayName = "A failed test is shown with its message, and fails the suite")]
     public async Task Fails()
     {
         await RunAsync("first", 1, ("A", "Passed"), ("B", "Failed"));
 
-        Assert.Contains("FAILED: Specs.B: shown B\nwhy B <failed>", (await ScriptAsync("report")).Out, StringComparison.Ordinal);
+        Assert.Contains("Specs.B: shown B\nwhy B <failed>", (await ScriptAsync("report")).Out, StringComparison.Ordinal);
         Assert.Equal((1, "1 passed, 1 failed, 0 skipped"), await ClosingLineAsync());
     }
 
@@ -126,8 +135,9 @@ public sealed class SuiteScriptTests : IDisposable
               </Output>
             </UnitTestResult>
             """);
-        var methods = results.Select(
-            result => $"""<UnitTest id="{result.Test}"><TestMethod className="Specs" name="{result.Test}" /></UnitTest>""");
+        var methods = results.Select(result => $"""
+            <UnitTest id="{result.Test}"><TestMethod className="Checkpoint.Tests.Cli.Specs" name="{result.Test}" /></UnitTest>
+            """);
         var abort = isAborted ? "<RunInfo><Text>The active test run was aborted. Reason: Test host process crashed</Text></RunInfo>" : "";
         _folder.Write("exit-code", $"{exitCode}");
         _folder.Write("next.trx", $"""

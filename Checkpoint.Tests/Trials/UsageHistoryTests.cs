@@ -9,12 +9,15 @@ public sealed class UsageHistoryTests
 
     [Fact(DisplayName = "A host is level if it grows only in the first half, and its store rises and falls")]
     public void Warm_up_and_cycles() =>
-        Assert.Empty(FaultsOf(minute => Level with { Memory = 10 * Math.Min(minute, 30), Store = 10 * (minute % 5) }));
+        Assert.Empty(FaultsOf(minute => Level with { Anonymous = 10 * Math.Min(minute, 30), Store = 10 * (minute % 5) }));
+
+    [Fact(DisplayName = "Compiled code that grows is no leak")]
+    public void Compiled_code() => Assert.Empty(FaultsOf(minute => Level with { Memory = 200 + minute, Shared = minute }));
 
     [Fact(DisplayName = "A steady leak of each resource is named")]
     public void Leaks()
     {
-        ExpectLeak("memory", minute => Level with { Memory = 200 + minute });
+        ExpectLeak("anonymous memory", minute => Level with { Anonymous = 200 + minute });
         ExpectLeak("descriptors", minute => Level with { Descriptors = 200 + (minute / 3) });
         ExpectLeak("threads", minute => Level with { Threads = 30 + (minute / 3) });
         ExpectLeak("store", minute => Level with { Store = 20 + (minute / 3.0) });

@@ -13,7 +13,7 @@ declare -A folders=(
 [ $# -gt 0 ] || exec printf '%s\n' "${!folders[@]}"
 for area in "${!folders[@]}"; do
   read -ra paths <<<"${folders[$area]}"
-  changed=$(git -c safe.directory='*' diff --name-only --merge-base "$1" -- "${paths[@]}")
+  changed=$(git -c safe.directory='*' diff --name-only --no-renames --merge-base "$1" -- "${paths[@]}")
   new=$(git -c safe.directory='*' ls-files --others --exclude-standard -- "${paths[@]}")
   [ -n "$changed$new" ] || echo "$area"
 done | sort
