@@ -50,8 +50,10 @@ internal sealed class TransactionCheck
         }
 
         if (due.Count > 0)
-            yield return Refused(ContentCheck.Naming(AisStatus.FailedOperation, $"section {due[0]} has expired: nothing was done"), first)
-                with { Expiry = new(due, time) };
+        {
+            var expired = ContentCheck.Naming(AisStatus.FailedOperation, $"section {due[0]} has expired: nothing was done");
+            yield return Refused(expired, first) with { Expiry = new(due, time) };
+        }
     }
 
     private IEnumerable<ContentVerdict?> Conditions()
