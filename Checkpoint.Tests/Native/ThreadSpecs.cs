@@ -10,6 +10,7 @@ public sealed class ThreadSpecs
 
     [Fact(DisplayName = "Under ThreadSanitizer no two threads race in the C library while others open, close, dispatch and finalize, and each answer is allowed")]
     [Trait("Category", "Long")]
+    [Trait("Area", "Vendors")]
     public async Task No_race()
     {
         var program = NativeBuild.ThreadSanitizerPathOf("threads");

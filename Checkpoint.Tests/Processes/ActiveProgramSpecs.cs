@@ -128,6 +128,7 @@ public sealed class ActiveProgramSpecs(ActiveProgramSpecs.OneHost host) : IClass
     }
 
     [Fact(DisplayName = "The launcher ./checkpoint adds nothing to what the program inherits, and keeps the limit of open files")]
+    [Trait("Area", "Packaging")]
     public async Task Inherits_through_the_launcher()
     {
         var run = await NativeRun.OfAsync(

@@ -178,6 +178,7 @@ public sealed class FigureTrialSpecs(ITestOutputHelper output) : ShortTrials(out
     public Task Several_clusters() => RunAsync("several-clusters.sh --seed 1", @"ok: one cluster holds \d+ accounts");
 
     [NeedsFact("prometheus", "promtool", "curl", "jq", DisplayName = "prometheus.sh tests the alerts and scrapes three hosts")]
+    [Trait("Area", "Packaging")]
     public Task Prometheus() => RunAsync("prometheus.sh --no-faults", @"three hosts serve \(after(?s:.*)programs write \(after");
 }
 

@@ -5,7 +5,7 @@ set -euo pipefail
 
 declare -A folders=(
   [Browser]="Checkpoint.Host/Http Checkpoint.Host/Overview Checkpoint.Tests/Web"
-  [Packaging]="packaging pack.sh Checkpoint.Tests/Packaging *.csproj *.props *.targets"
+  [Packaging]="packaging pack.sh checkpoint tools/build Checkpoint.Host/Metrics Checkpoint.Tests/Packaging *.csproj *.props *.targets"
   [RedisLibraries]="src/Checkpoint.Redis Checkpoint.Host/Redis Checkpoint.Tests/Redis tools/Checkpoint.RedisLibraries"
   [Vendors]="Checkpoint.Native Checkpoint.Tests/Native"
 )
