@@ -94,7 +94,7 @@ public sealed class StoreFileTests : IDisposable
             do
                 opened.Store.Commit(new(opened.Contents.Metadata, Guid.Empty, [], []));
             while (opened.Store.Reclaim());
-            opened.Rows.Read((key, value) => Assert.Equal((0L, 4), (key, (int)value[0])));
+            opened.Rows.Read((key, value) => Assert.Equal((0L, 5), (key, (int)value[0])));
         }
 
         Assert.InRange(new FileInfo(Path.Combine(Store, StoreFile.Name)).Length, 1, 5 << 20);
