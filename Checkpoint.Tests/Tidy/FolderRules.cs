@@ -20,9 +20,6 @@ public sealed class FolderRules
     /// <summary>Folders that list like things, and may have any number of them.</summary>
     private static readonly string[] Lists = ["Checkpoint.Native/kit", "src/Checkpoint.Cli/Commands", "src/Checkpoint.Redis/Commands"];
 
-    /// <summary>Translations for earlier releases. They are parts of the types that they translate, so they cannot be ordered.</summary>
-    private static readonly string[] Forwarders = ["src/Checkpoint.Protocol/Compatibility/"];
-
     public static TheoryData<string> Projects => [.. Repository.Files
         .Where(file => file.EndsWith(".csproj", StringComparison.Ordinal) && !file.StartsWith("Checkpoint.Tests/", StringComparison.Ordinal))
         .Select(file => Path.GetDirectoryName(file)!)];
@@ -33,7 +30,6 @@ public sealed class FolderRules
     {
         var graph = new FolderGraph(Repository.Files
             .Where(file => file.StartsWith(project + "/", StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal))
-            .Where(file => !Forwarders.Any(folder => file.StartsWith(folder, StringComparison.Ordinal)))
             .Select(file => (file, Repository.Read(file))));
         var circles = graph.Circles().ToDictionary(circle => string.Join(' ', circle));
 
