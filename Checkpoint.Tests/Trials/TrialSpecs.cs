@@ -245,6 +245,7 @@ public sealed class CarrierTrialSpecs(ITestOutputHelper output) : ShortTrials(ou
         "\n10 events, 0 faults");
 
     [NeedsFact(History, DisplayName = "run.sh carrier finds the standby's copy right with a host of 0.10 on each node")]
+    [Trait("Category", "Release")]
     public Task Old_hosts() => RunAsync(
         $"{Small} --layouts hosts --old-hosts --lease 20000 --events burst,sigstop,busy,kill-standby,takeover", "\n6 events, 0 faults");
 
