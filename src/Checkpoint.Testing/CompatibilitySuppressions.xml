@@ -6,4 +6,11 @@
     <Left>left</Left>
     <Right>lib/net11.0/Checkpoint.Actors.dll</Right>
   </Suppression>
+  <!-- No application compiles against that assembly, so it may change between releases. -->
+  <Suppression>
+    <DiagnosticId></DiagnosticId>
+    <Left>lib/net11.0/Checkpoint.Actors.dll</Left>
+    <Right>lib/net11.0/Checkpoint.Actors.dll</Right>
+    <IsBaselineSuppression>true</IsBaselineSuppression>
+  </Suppression>
 </Suppressions>
