@@ -2,7 +2,7 @@
 # Builds and runs the tests, installing first what they need. Works on a fresh Debian 12 with the .NET 11 SDK, git and apt.
 #   ./test.sh                 the short suite: all tests without a category. It needs gcc, make and Python (up to 6 minutes on 2 cores)
 #   ./test.sh --lint [FILE]   the linters and analyzers, on all new files or on those named (tools/lint/run.sh)
-#   ./test.sh --long          the category Long, with database servers and a browser (15 to 40 minutes on 2 cores)
+#   ./test.sh --long          the category Long, with database servers and a browser (30 to 65 minutes on 2 cores)
 #     --since COMMIT          leaves out the areas whose folders have not changed since then (tools/testing/areas.sh)
 #     --areas                 runs only those areas: packaging, the browser, the vendors' interfaces and the Redis libraries
 #   ./test.sh --release       the same for the category Release, which CI leaves out and which runs before a release
